@@ -613,6 +613,8 @@
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-XDstringConcat=inline</arg>
               <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
+              <!-- javac ends before the optimizing compiler of its JVM pays off. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -650,7 +652,8 @@
               <!-- mqtt-cs brings one that fails a class whose buffers leak -->
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled=true</configurationParameters>
             </properties>
-            <argLine>-XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
+            <!-- Tests are too short for the optimizing compiler. The processes that the scripts start use it. -->
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
           </configuration>
         </plugin>
 
