@@ -59,7 +59,7 @@ final class TableStore implements AutoCloseable {
     private static final int OPEN_FILES = 256;
 
     static {
-        RocksDB.loadLibrary();
+        RocksLibrary.load();
     }
 
     final EarliestTimes earliest = new EarliestTimes();
