@@ -46,6 +46,7 @@ fetch HiveMq
 fetch Moquette
 
 make_work mqtt-servers "data and logs of the servers"
+MQTT_HOME=$WORK "$DIST/bin/mqtt.sh" archive >/dev/null || say "the gateway starts without an archive of its classes"
 
 "$HERE/bench.sh" servers --distribution "$DIST" --libraries "$SERVERS" --work "$WORK" --results "$RESULTS" "$@" &&
     cat "$RESULTS/table.md"

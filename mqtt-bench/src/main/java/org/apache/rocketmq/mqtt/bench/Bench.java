@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.bench.faults.FaultTest;
 import org.apache.rocketmq.mqtt.bench.faults.StressTest;
 import org.apache.rocketmq.mqtt.bench.load.CompareTest;
 import org.apache.rocketmq.mqtt.bench.load.ConnectTest;
+import org.apache.rocketmq.mqtt.bench.load.FleetTest;
 import org.apache.rocketmq.mqtt.bench.load.HostileTest;
 import org.apache.rocketmq.mqtt.bench.load.KillTest;
 import org.apache.rocketmq.mqtt.bench.load.LoadTest;
@@ -37,6 +38,7 @@ public final class Bench {
         }
         scenarios.put("connections", new ConnectTest(true));
         scenarios.put("connect", new ConnectTest(false));
+        scenarios.put("fleet", new FleetTest());
         scenarios.put("compare", new CompareTest(false));
         scenarios.put("transports", new CompareTest(true));
         scenarios.put("shared", new SharedTest());

@@ -64,7 +64,7 @@ final class Cluster implements AutoCloseable {
         }
         Cluster cluster = new Cluster(layout);
         try {
-            cluster.open(new Commands(layout, distribution, work));
+            cluster.open(new Commands(layout, distribution, work, Boolean.parseBoolean(options.get("from-memory"))));
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();

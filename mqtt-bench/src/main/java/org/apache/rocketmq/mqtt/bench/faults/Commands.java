@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
  * @param distribution the unpacked one
  * @param work folder for data and logs
  */
-record Commands(Layout layout, Path distribution, Path work) {
+record Commands(Layout layout, Path distribution, Path work, boolean deliverFromMemory) {
 
     Path home(Node node) {
         return work.resolve(node.toString());
@@ -137,6 +137,7 @@ record Commands(Layout layout, Path distribution, Path work) {
             case GATEWAY -> {
                 values.put("MQTT_NODE_NAME", node.toString());
                 values.put("MQTT_AUTH", "anonymous");
+                values.put("MQTT_DELIVER_FROM_MEMORY", Boolean.toString(deliverFromMemory));
                 values.put("MQTT_BIND_ADDRESS", layout.address(node));
                 values.put("MQTT_MQTT_PORT", Integer.toString(layout.port(Port.MQTT)));
                 values.put("MQTT_EXPORTER_ADDRESS", layout.address(node));

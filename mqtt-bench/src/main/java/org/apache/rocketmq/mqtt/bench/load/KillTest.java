@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -67,24 +66,13 @@ public final class KillTest implements Scenario {
         Pacer.sleep(up / 1000.0);
         long unacknowledged = checker.unacknowledged();
         long killed = System.nanoTime();
-        shell(options.get("kill-command"));
-        shell(options.get("start-command"));
+        Shell.run(options.get("kill-command"));
+        Shell.run(options.get("start-command"));
         Map<String, Object> row = Report.map("round", number, "up_ms", up);
         row.put("acknowledged_and_delivered", checker.progress() - progress);
         row.put("unacknowledged_at_kill", unacknowledged);
         row.put("down_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed));
         System.err.println(row);
         return row;
-    }
-
-    private static void shell(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("/bin/sh", "-c", command)
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("exit code " + process.exitValue() + " of: " + command + ": " + output.strip());
-        }
     }
 }

@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -27,6 +28,9 @@ record ServerProcess(Path home, Process process, List<String> clientArguments) i
     /** Returns when the MQTT port is open. */
     static ServerProcess start(Server server, Options options) throws Exception {
         Path home = Files.createTempDirectory(options.folder("work"), server + "-");
+        if (server.isOwn()) {
+            linkArchives(options.folder("work").resolve("run"), home.resolve("run"));
+        }
         List<Integer> ports = FreePorts.find(4);
         int port = ports.get(0);
         File log = home.resolve("process.out").toFile();
@@ -54,6 +58,19 @@ record ServerProcess(Path home, Process process, List<String> clientArguments) i
                 ? List.of("--namesrv", "127.0.0.1:" + ports.get(2))
                 : List.of("--port", "" + port);
         return new ServerProcess(home, process, clientArguments);
+    }
+
+    /** Without the archives of classes that servers.sh has written, a process would write them during the work. */
+    private static void linkArchives(Path from, Path to) throws IOException {
+        if (!Files.isDirectory(from)) {
+            return;
+        }
+        Files.createDirectories(to);
+        try (DirectoryStream<Path> archives = Files.newDirectoryStream(from, "*.jsa")) {
+            for (Path archive : archives) {
+                Files.createSymbolicLink(to.resolve(archive.getFileName()), archive.toAbsolutePath());
+            }
+        }
     }
 
     private static boolean accepts(int port) {
