@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -215,9 +216,13 @@ public final class Cluster implements AutoCloseable {
 
     /** The brokers that may have stored a message: those that are up, or down and expected back. */
     public Collection<Broker> possible() {
-        return brokers.all().stream()
-                .filter(broker -> broker.hasMaster() || broker.isMissing())
-                .toList();
+        List<Broker> possible = new ArrayList<>(); // not a stream: this runs for each stored message
+        for (Broker broker : brokers.all()) {
+            if (broker.hasMaster() || broker.isMissing()) {
+                possible.add(broker);
+            }
+        }
+        return possible;
     }
 
     /** A broker by its name, even if it is down; null if the name server never listed it since the gateway started. */

@@ -3,13 +3,9 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -19,7 +15,6 @@ import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.header.SendMessageRequestHeaderV2;
-import org.apache.rocketmq.remoting.protocol.header.SendMessageResponseHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that store messages. They do not block, and failed ones are not repeated. */
@@ -57,22 +52,11 @@ public final class SendCalls {
     public CompletionStage<List<SendResponse>> sendBatch(
             QueueAddress queue, List<Content> messages, long timeoutMillis) {
         Map<String, String> added = queue.broker().capabilities().sends().addedProperties();
-        List<Message> batch =
-                messages.stream().map(each -> message(each, added)).toList();
         SendMessageRequestHeaderV2 header =
                 RequestHeaders.sendBatch(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC);
-        byte[] body = MessageDecoder.encodeMessages(batch);
+        byte[] body = BatchBody.encode(messages, added);
         return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, timeoutMillis)
-                .thenApply(response -> responses(queue.broker(), response, batch.size()));
-    }
-
-    private static Message message(Content content, Map<String, String> added) {
-        Map<String, String> properties = new LinkedHashMap<>(content.properties());
-        properties.putAll(added);
-        Message message = new Message();
-        message.setBody(content.body().bytes());
-        MessageAccessor.setProperties(message, properties);
-        return message;
+                .thenApply(response -> responses(queue.broker(), response, messages.size()));
     }
 
     private CompletionStage<RemotingCommand> call(
@@ -105,9 +89,7 @@ public final class SendCalls {
             SendResult ofEach = count > 1 && isForGood ? SendResult.BATCH_REFUSED : result;
             return Collections.nCopies(count, new SendResponse(ofEach, UNKNOWN_POSITION, detail));
         }
-        String[] ids = BrokerCalls.header(response, SendMessageResponseHeader.class)
-                .getMsgId()
-                .split(",", -1);
+        String[] ids = idsIn(response);
         if (ids.length != count) {
             throw new GatewayException(
                     Category.RETRY, broker + " answered with " + ids.length + " ids (expected: " + count + ")");
@@ -117,6 +99,13 @@ public final class SendCalls {
             responses.add(new SendResponse(result, positionOf(broker, id), ""));
         }
         return responses;
+    }
+
+    /** Reads the only field that is needed: RocketMQ would create the whole header by reflection. */
+    private static String[] idsIn(RemotingCommand response) {
+        Map<String, String> fields = response.getExtFields();
+        String ids = fields == null ? null : fields.get("msgId");
+        return ids == null ? new String[0] : ids.split(",", -1);
     }
 
     /** An offset message id consists of the broker's address and, in 16 hex digits, the commit-log offset. */

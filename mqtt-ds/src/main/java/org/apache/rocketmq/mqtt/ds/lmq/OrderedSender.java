@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -41,6 +42,23 @@ final class OrderedSender {
 
     /** Messages with the same key stay in order. Copies for backend services have no publisher. */
     record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
+
+        /**
+         * Topics often end with the ID of their publisher. With the factor 31 of a record, the lowest five bits of all
+         * these keys would be equal.
+         */
+        @Override
+        public int hashCode() {
+            return 2 * topic.hashCode() + Objects.hashCode(publisher);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && topic.equals(key.topic)
+                    && parent.equals(key.parent)
+                    && Objects.equals(publisher, key.publisher);
+        }
 
         /** Keeps hash maps fast when clients choose names with equal hash codes. */
         @Override

@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -33,6 +35,17 @@ final class OrderedSenderTest {
     private final DelayedTasks delayed = new DelayedTasks();
     private final ConcurrentMap<OrderedSender.Key, OrderedSender> senders = new ConcurrentHashMap<>();
     private final OrderedSender sender = new OrderedSender(KEY, context());
+
+    @Test
+    void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {
+        long buckets = IntStream.range(1000, 2000)
+                .mapToObj(id -> new OrderedSender.Key("plant", new TopicName("plant/" + id), new ClientId("pump" + id)))
+                .map(key -> key.hashCode() & 15)
+                .distinct()
+                .count();
+
+        assertThat(buckets).isEqualTo(16);
+    }
 
     @Test
     void doesNotSendALateMessage() {

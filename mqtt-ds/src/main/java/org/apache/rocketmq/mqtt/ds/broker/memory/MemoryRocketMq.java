@@ -19,6 +19,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetRequestHeader;
@@ -90,7 +91,7 @@ public final class MemoryRocketMq implements AutoCloseable {
 
     private static void send(Socket connection, RemotingCommand request, RemotingCommand response) {
         response.setOpaque(request.getOpaque());
-        response.setSerializeTypeCurrentRPC(request.getSerializeTypeCurrentRPC());
+        response.setSerializeTypeCurrentRPC(SerializeType.JSON); // like a broker, in any format of the request
         response.markResponseType();
         byte[] frame = response.encode().array();
         try {
