@@ -43,6 +43,10 @@ final class Settings {
             Map.entry("sendThreadPoolQueueCapacity", "1000000"),
             Map.entry("brokerFastFailureEnable", "false"),
             Map.entry("osPageCacheBusyTimeOutMills", "10000000"),
+            // The threads of the sockets also decode and encode, which saves two hand-offs for each request.
+            Map.entry("serverNettyWorkerGroupEnable", "false"),
+            // Otherwise each entry of a consume queue or light queue costs two system calls.
+            Map.entry("putConsumeQueueDataByFileChannel", "false"),
             // few threads
             Map.entry("pullMessageThreadPoolNums", "4"),
             Map.entry("litePullMessageThreadPoolNums", "2"),
