@@ -78,10 +78,14 @@ common_options() {
     printf '%s' " -Dio.netty.jfr.enabled=false -Djava.locale.providers=CLDR"
     # Otherwise a client with TLS 1.2 could make the gateway repeat handshakes without end.
     printf '%s' " -Djdk.tls.rejectClientInitiatedRenegotiation=true"
-    # Ten times the defaults: after a start, the optimizing compiler would take the processor from the first messages.
-    printf '%s' " -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=50000"
-    # As long as that compiler has work, new code runs without counters for it, which is faster.
-    printf '%s' " -XX:Tier3DelayOn=0"
+    # Netty would record a stack trace for every 128th buffer. The tests look for leaks.
+    printf '%s' " -Dio.netty.leakDetection.level=disabled"
+    # Code that collects a profile for the optimizing compiler is several times slower. As long as that compiler has work, new code collects none,
+    printf '%s' " -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0"
+    # and begins to after 65,536 calls at the earliest, when the first clients are served.
+    printf '%s' " -XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=19"
+    # With less inlining, that compiler needs a third of the time, which it takes from the clients.
+    printf '%s' " -XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000"
 }
 
 # run_java CLASSPATH [JVM-OPTION...] CLASS [ARGUMENT...]: runs a short command in place of this shell
