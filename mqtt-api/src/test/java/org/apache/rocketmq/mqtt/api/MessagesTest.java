@@ -127,6 +127,13 @@ final class MessagesTest {
     }
 
     @Test
+    void acceptsTheSameValueTwice() throws Exception {
+        assertThat(sendWithKey("/publish?topic=a&topic=a", "x", "order-7").statusCode())
+                .isEqualTo(200);
+        assertThat(gateway.messages.appended()).hasSize(1);
+    }
+
+    @Test
     void refusesRepeatedValues() throws Exception {
         assertThat(refusal("POST", "/publish?topic=a&topic=b", "x")).isEqualTo("topic: 2 values (expected: one)");
         assertThat(refusal("POST", "/publish?topic=a&qos=0&qos=1&qos=1", "x"))

@@ -67,11 +67,11 @@ public final class Dispatcher {
             return method + " " + REASON.matcher(uri).replaceAll("");
         }
 
-        /** @throws ApiException if there are several headers with this name */
+        /** @throws ApiException if headers with this name have different values */
         @Nullable
         String header(String name) {
             List<String> values = headers.getAll(name);
-            if (values.size() > 1) {
+            if (values.stream().distinct().count() > 1) {
                 throw ApiException.invalid(name, values.size() + " headers", "one");
             }
             return values.isEmpty() ? null : values.get(0);

@@ -101,9 +101,7 @@ public final class Json {
                 .lines()
                 .findFirst()
                 .orElse("")
-                .replaceFirst("^Use JsonReader.* JSON at ", "not valid at ")
-                .replace("Unpaired surrogate characters are not allowed", "not valid Unicode")
-                .replace(" in strict mode", "");
+                .replaceFirst("^Use JsonReader.* JSON at ", "not valid at ");
         int path = text.indexOf(PATH) + PATH.length();
         return path < PATH.length() ? text : text.substring(0, path) + JsonMistake.shortened(text.substring(path));
     }

@@ -38,10 +38,10 @@ public record Request(
         return instead == null ? value : instead;
     }
 
-    /** The value of a query parameter that may be there once; null if it is missing. */
+    /** The value of a query parameter that may have only one, also if it is repeated; null if it is missing. */
     public @Nullable String query(String name) {
         List<String> values = all(name);
-        if (values.size() > 1) {
+        if (values.stream().distinct().count() > 1) {
             throw ApiException.invalid(name, values.size() + " values", "one");
         }
         return values.isEmpty() ? null : values.get(0);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
-import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.MalformedJsonException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayDeque;
@@ -10,7 +10,10 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Reads JSON as RFC 8259 defines it, and refuses an object that has a property twice. Gson would use the last value. */
+/**
+ * Reads JSON as leniently as Gson does, but refuses what has no clear meaning: an object that has a property twice, and
+ * text that is not Unicode.
+ */
 final class UniqueNameReader extends JsonReader {
 
     /** Names in the objects that have begun and not ended, the innermost first. */
@@ -18,7 +21,6 @@ final class UniqueNameReader extends JsonReader {
 
     UniqueNameReader(String json) {
         super(new StringReader(json));
-        setStrictness(Strictness.STRICT);
     }
 
     @Override
@@ -36,10 +38,22 @@ final class UniqueNameReader extends JsonReader {
     /** @throws ApiException if the object had the name before */
     @Override
     public String nextName() throws IOException {
-        String name = super.nextName();
+        String name = unicode(super.nextName());
         if (!names.element().add(name)) {
             throw ApiException.invalid("property", JsonMistake.shortened(name) + " is there twice", "once");
         }
         return name;
+    }
+
+    @Override
+    public String nextString() throws IOException {
+        return unicode(super.nextString());
+    }
+
+    private String unicode(String text) throws MalformedJsonException {
+        if (text.codePoints().anyMatch(each -> each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE)) {
+            throw new MalformedJsonException("not valid Unicode at path " + getPreviousPath());
+        }
+        return text;
     }
 }

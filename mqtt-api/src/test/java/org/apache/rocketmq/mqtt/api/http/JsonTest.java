@@ -97,17 +97,8 @@ final class JsonTest {
             quoteCharacter = '`',
             value = {
                 "{\"topic\": \"a\"               | End of input at line 1 column 14 path $.topic",
-                "{\"topic\"=\"a\"}               | not valid at line 1 column 10 path $.topic",
-                "{\"topic\":\"a\";\"parts\":[]}    | not valid at line 1 column 14 path $.topic",
-                "{topic:\"a\"}                   | not valid at line 1 column 3 path $.",
-                "{\"topic\":'a'}                 | not valid at line 1 column 11 path $.topic",
-                "{\"topic\":hello}               | not valid at line 1 column 10 path $.topic",
                 "{\"topic\":\"a\"} // comment      | not valid at line 1 column 16 path $",
                 "{\"topic\":\"a\"} {}              | not valid at line 1 column 16 path $",
-                "{\"topic\":\"a\tb\"}             "
-                        + "| Unescaped control characters (\\u0000-\\u001F) are not allowed at line 1 column 11 path $.topic",
-                "{\"parts\":[{\"qos\":01}]}        | not valid at line 1 column 18 path $.parts[0].qos",
-                "{\"parts\":[{},]}               | not valid at line 1 column 15 path $.parts[1]",
             })
     void namesThePlaceWhereTheTextIsNoJson(String json, String detail) {
         assertThatThrownBy(() -> read(json))
@@ -117,8 +108,8 @@ final class JsonTest {
 
     @Test
     void shortensTheNamesAroundAMistake() {
-        assertThatThrownBy(() -> read("{\"" + "a".repeat(1_000) + "\":b}"))
-                .hasMessage("body: not valid at line 1 column 1005 path $." + "a".repeat(58)
+        assertThatThrownBy(() -> read("{\"" + "a".repeat(1_000) + "\":"))
+                .hasMessage("body: End of input at line 1 column 1005 path $." + "a".repeat(58)
                         + "... (expected: a JSON object)");
     }
 
@@ -143,7 +134,7 @@ final class JsonTest {
 
         assertThatThrownBy(() -> Json.readStrictly(texts, Values.class))
                 .isInstanceOf(ApiException.class)
-                .hasMessageMatching("body: not valid Unicode at line 1 column \\d+ path \\$\\.texts\\[1] .*");
+                .hasMessageMatching("body: not valid Unicode at path \\$\\.texts\\[1] .*");
     }
 
     @Test
@@ -151,5 +142,12 @@ final class JsonTest {
         assertThat(values("{\"texts\":[\"é\uFFFD\uD83D\uDE00\",\"\\ud83d\\ude00\"]}")
                         .texts())
                 .containsExactly("é\uFFFD\uD83D\uDE00", "\uD83D\uDE00");
+    }
+
+    @Test
+    void acceptsWhatHasOneClearMeaning() {
+        assertThat(read("{\"topic\":\"a\n\tb\"}").topic()).isEqualTo("a\n\tb");
+        assertThat(read("{'topic':'a'}").topic()).isEqualTo("a");
+        assertThat(read("{topic:a}").topic()).isEqualTo("a");
     }
 }
