@@ -137,8 +137,26 @@ public final class MetaMember implements AutoCloseable {
     }
 
     private void observeTime() {
-        if (isReady()) {
+        if (!isReady()) {
+            times.pause();
+        } else if (leadsForMillis() >= 0) {
             times.observe(clockMillis());
+        } else {
+            boolean hasCaughtUp = hasCaughtUp(); // first, so that the time is not that of an earlier entry
+            times.follow(machine.stateMillis(), hasCaughtUp);
+        }
+    }
+
+    /** Whether this member has applied all that the leader has committed. It knows the leader before that. */
+    private boolean hasCaughtUp() {
+        try {
+            DivisionInfo info = division().getInfo();
+            return division().getCommitInfos().stream()
+                    .filter(each -> RaftPeerId.valueOf(each.getServer().getId()).equals(info.getLeaderId()))
+                    .anyMatch(leader -> leader.getCommitIndex() <= info.getLastAppliedIndex());
+        } catch (IOException e) {
+            LOG.debug("no leader", e);
+            return false;
         }
     }
 

@@ -136,6 +136,11 @@ final class MetaStateMachine extends BaseStateMachine {
         return leadership.clockMillis(live.state().clockMillis());
     }
 
+    /** The time of the last applied entry. */
+    long stateMillis() {
+        return live.state().clockMillis();
+    }
+
     boolean isAnythingDue() {
         return live.state().isAnythingDue(clockMillis());
     }

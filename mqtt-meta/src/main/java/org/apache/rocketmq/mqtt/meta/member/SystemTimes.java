@@ -34,6 +34,12 @@ final class SystemTimes {
     /** How much the system clock was ahead, from a time of the state on. Guarded by this object. */
     private final TreeMap<Long, Long> ahead = new TreeMap<>();
 
+    /** The time of the state at the last observation; negative before the first. Guarded by this object. */
+    private long observedUpTo = -1;
+
+    /** The time of the state in the last round, if this member followed and had caught up. Guarded by this object. */
+    private long caughtUpAt = Long.MAX_VALUE;
+
     SystemTimes(Path directory, LongSupplier systemMillis) {
         this.file = directory.resolve(FILE);
         this.systemMillis = systemMillis;
@@ -54,14 +60,42 @@ final class SystemTimes {
         }
     }
 
-    /** To be called often while there is a leader. */
+    /** To be called often while this member leads. */
     synchronized void observe(long clockMillis) {
+        pause();
+        record(clockMillis, clockMillis);
+    }
+
+    /**
+     * To be called often while this member follows. Only an entry that arrives after it has caught up tells the present
+     * time of the leader.
+     *
+     * @param stateMillis time of the last applied entry
+     */
+    synchronized void follow(long stateMillis, boolean hasCaughtUp) {
+        if (observedUpTo < 0) {
+            observedUpTo = stateMillis;
+        }
+        if (hasCaughtUp && stateMillis > caughtUpAt) {
+            record(Math.min(observedUpTo + 1, stateMillis), stateMillis);
+        }
+        caughtUpAt = hasCaughtUp ? stateMillis : Long.MAX_VALUE;
+    }
+
+    /** To be called while this member follows no leader. */
+    synchronized void pause() {
+        caughtUpAt = Long.MAX_VALUE;
+    }
+
+    /** @param from time of the state from which a new difference applies */
+    private void record(long from, long clockMillis) {
+        observedUpTo = clockMillis;
         long now = systemMillis.getAsLong() - clockMillis;
         Map.Entry<Long, Long> last = ahead.lastEntry();
         if (last != null && Math.abs(now - last.getValue()) <= TOLERANCE_MILLIS) {
             return;
         }
-        ahead.put(clockMillis, now);
+        ahead.put(from, now);
         if (ahead.size() > MAX_ENTRIES) {
             ahead.pollFirstEntry();
         }

@@ -58,4 +58,36 @@ final class SystemTimesTest {
             assertThat(start().of(5)).isEqualTo(5);
         }
     }
+
+    @Test
+    void aFollowerTakesNoOldEntryForThePresent() {
+        start().observe(HOUR);
+        systemMillis += 10 * HOUR; // the other members continue
+        SystemTimes times = start();
+
+        times.follow(2 * HOUR, false);
+        times.follow(5 * HOUR, false);
+        times.follow(8 * HOUR, true);
+        times.follow(8 * HOUR, true);
+        times.follow(11 * HOUR, true);
+
+        for (long hours : List.of(2L, 5L, 8L, 11L)) {
+            assertThat(start().of(hours * HOUR)).isEqualTo((99 + hours) * HOUR);
+        }
+    }
+
+    @Test
+    void aFollowerLearnsOfAnOutageFromANewEntry() {
+        SystemTimes times = start();
+        times.follow(HOUR - 1, true);
+        times.follow(HOUR, true);
+        times.pause();
+        systemMillis += 10 * HOUR;
+
+        times.follow(HOUR + 1, true);
+        times.follow(HOUR + 2, true);
+
+        assertThat(times.of(HOUR)).isEqualTo(100 * HOUR);
+        assertThat(times.of(HOUR + 1)).isEqualTo(110 * HOUR - 1);
+    }
 }
