@@ -40,7 +40,15 @@ public interface ClientEvents {
      * @param isStored whether the session continues after the connection
      * @param from the first messages that the client gets
      */
-    default void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {}
+    default void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {
+        subscriptionStarted(client, filter, from);
+    }
+
+    /** The same for implementations that treat all sessions alike. */
+    default void subscriptionStarted(ClientId client, TopicFilter filter, StartPoint from) {}
+
+    /** Tells that a subscription got another QoS or No Local option. These events are not published. */
+    default void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {}
 
     /** Tells that a client ended a subscription. These events have no order, and are not published. */
     default void subscriptionEnded(ClientId client, boolean isStored, TopicFilter filter) {}

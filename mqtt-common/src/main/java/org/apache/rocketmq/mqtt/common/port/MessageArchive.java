@@ -49,5 +49,10 @@ public interface MessageArchive {
         public Found {
             queues = Set.copyOf(queues);
         }
+
+        /** A message without a publisher and without light queues counts as one of a backend service. */
+        public Found(Message message, String broker, long position, long storedAtMillis, Set<QueueName> queues) {
+            this(message, broker, position, storedAtMillis, queues, message.publisher() != null || !queues.isEmpty());
+        }
     }
 }
