@@ -33,6 +33,7 @@ public final class Resources {
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
         MessageResource stored = new MessageResource(messages.archive(), messages.routes(), operations);
         routes.addAll(stored.routes());
+        new FormerStarts(ports.history()).serve(calls);
         EvidenceFinder evidence =
                 new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
         routes.addAll(
