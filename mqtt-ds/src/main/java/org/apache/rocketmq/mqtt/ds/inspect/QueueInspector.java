@@ -51,6 +51,21 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                                 .thenApply(at -> new Waiting(found.end() - found.offset(), at)));
     }
 
+    @Override
+    public CompletionStage<Long> count(QueueName queue, String broker, long from, long end) {
+        return cluster.possible().stream()
+                .filter(each -> each.name().equals(broker))
+                .findFirst()
+                .map(each -> QueueAddress.ofLightQueue(each, queue.value()))
+                .map(address -> offsetOf(address, from)
+                        .thenCombine(offsetOf(address, end), (first, last) -> Math.max(0, last - first)))
+                .orElseGet(() -> CompletableFuture.completedStage(0L));
+    }
+
+    private CompletionStage<Long> offsetOf(QueueAddress queue, long position) {
+        return new QueueOffsetSearch(cluster.calls(), queue, position).run().thenApply(QueueOffsetSearch.Found::offset);
+    }
+
     private CompletionStage<Long> storedAt(QueueAddress queue, long offset) {
         return cluster.calls()
                 .pull(queue, PullFilter.ALL, offset, 1, 0)
@@ -93,7 +108,7 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         for (Broker broker : cluster.possible()) {
             all = all.thenCombine(
                     latest(QueueAddress.ofLightQueue(broker, queue.value()), most),
-                    (one, other) -> Stream.concat(one.stream(), other.stream())
+                    (one, other) -> Stream.concat(one.stream(), other.entries().stream())
                             .sorted(Comparator.comparingLong(Entry::storedAtMillis)
                                     .reversed())
                             .limit(most)
@@ -102,23 +117,34 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return all;
     }
 
-    private CompletionStage<List<Entry>> latest(QueueAddress queue, int most) {
-        return cluster.calls()
-                .maxOffsetIfExists(queue)
-                .thenCompose(end -> {
-                    long last = end.orElse(0L);
-                    return read(queue, Math.max(0, last - most), last, new ArrayList<>());
-                })
-                .thenApply(found -> {
-                    Collections.reverse(found); // sorting by time keeps the order of messages from the same millisecond
-                    return found;
-                });
+    @Override
+    public CompletionStage<Recent> since(QueueName queue, long millis, int most) {
+        CompletionStage<Recent> all = CompletableFuture.completedStage(new Recent(List.of(), true));
+        for (Broker broker : cluster.possible()) {
+            all = all.thenCombine(
+                    latest(QueueAddress.ofLightQueue(broker, queue.value()), most),
+                    (others, latest) -> others.plus(latest.since(millis)));
+        }
+        return all;
     }
 
-    /** A broker returns only some messages at once. Ends early if the messages have expired. */
-    private CompletionStage<List<Entry>> read(QueueAddress queue, long from, long end, List<Entry> found) {
+    private CompletionStage<Recent> latest(QueueAddress queue, int most) {
+        return cluster.calls().maxOffsetIfExists(queue).thenCompose(end -> {
+            long last = end.orElse(0L);
+            return read(queue, Math.max(0, last - most), last, new ArrayList<>(), last <= most);
+        });
+    }
+
+    /**
+     * A broker returns only some messages at once. Ends early if the messages have expired.
+     *
+     * @param isComplete whether no message before {@code from} is left out
+     */
+    private CompletionStage<Recent> read(
+            QueueAddress queue, long from, long end, List<Entry> found, boolean isComplete) {
         if (from >= end) {
-            return CompletableFuture.completedStage(found);
+            Collections.reverse(found); // sorting by time keeps the order of messages from the same millisecond
+            return CompletableFuture.completedStage(new Recent(found, isComplete));
         }
         return cluster.calls()
                 .pull(queue, PullFilter.ALL, from, (int) (end - from), 0)
@@ -131,11 +157,14 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                                     message,
                                     queue.broker().name(),
                                     stored.getStoreTimestamp(),
-                                    stored.getUserProperty(MessageProperties.DEAD_REASON)));
+                                    stored.getUserProperty(MessageProperties.DEAD_REASON),
+                                    queue.broker().positionOf(stored.getCommitLogOffset())));
                         }
                     }
+                    int size = found.size();
                     leaveOutOldest(found);
-                    return read(queue, pulled.next() > from ? pulled.next() : end, end, found);
+                    boolean hasAll = found.size() == size && (isComplete || pulled.min() >= from);
+                    return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
                 });
     }
 
