@@ -36,19 +36,31 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
             String detail,
             @Nullable Successor successor) implements Change {}
 
-    /** The gateway granted these subscriptions of one SUBSCRIBE packet. */
-    public record Subscribed(List<Granted> subscriptions) implements Change {
+    /** The gateway granted these subscriptions of one SUBSCRIBE packet. The user is as in {@link Connection}. */
+    public record Subscribed(List<Granted> subscriptions, String user) implements Change {
         public Subscribed {
             subscriptions = List.copyOf(subscriptions);
         }
+
+        public Subscribed(List<Granted> subscriptions) {
+            this(subscriptions, "");
+        }
     }
 
-    public record Granted(TopicFilter filter, Qos qos) {}
+    public record Granted(TopicFilter filter, Qos qos, SubscriptionOptions options) {
+        public Granted(TopicFilter filter, Qos qos) {
+            this(filter, qos, SubscriptionOptions.NONE);
+        }
+    }
 
-    /** The client ended these subscriptions with one UNSUBSCRIBE packet. */
-    public record Unsubscribed(List<TopicFilter> filters) implements Change {
+    /** The client ended these subscriptions with one UNSUBSCRIBE packet. The user is as in {@link Connection}. */
+    public record Unsubscribed(List<TopicFilter> filters, String user) implements Change {
         public Unsubscribed {
             filters = List.copyOf(filters);
+        }
+
+        public Unsubscribed(List<TopicFilter> filters) {
+            this(filters, "");
         }
     }
 

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -114,10 +115,11 @@ final class SessionEvents {
         if (events.areSubscriptionsUsed()) {
             List<Granted> granted = packet.requests.stream()
                     .filter(request -> !ReasonCode.isError(request.code))
-                    .map(request -> new Granted(request.wanted.filter(), request.wanted.qos()))
+                    .map(request ->
+                            new Granted(request.wanted.filter(), request.wanted.qos(), request.wanted.options()))
                     .toList();
             if (!granted.isEmpty()) {
-                add(session, new Subscribed(granted));
+                add(session, new Subscribed(granted, session.client.person().user()));
             }
         }
     }
@@ -150,6 +152,15 @@ final class SessionEvents {
         }
     }
 
+    /** Most clients repeat their subscriptions unchanged, which is not reported. */
+    void replaced(SessionHandler session, Subscription before, Subscription after) {
+        boolean isChanged = before.qos() != after.qos()
+                || before.options().noLocal() != after.options().noLocal();
+        if (isChanged && events.areUsed()) {
+            events.subscriptionChanged(session.client.id(), session.client.isStored(), after.filter());
+        }
+    }
+
     /** @param codes reason codes of the UNSUBACK, one for each filter */
     void unsubscribed(SessionHandler session, List<TopicFilter> filters, List<Integer> codes) {
         if (!events.areUsed()) {
@@ -163,7 +174,7 @@ final class SessionEvents {
         }
         ended.forEach(each -> events.subscriptionEnded(session.client.id(), session.client.isStored(), each));
         if (!ended.isEmpty() && events.areSubscriptionsUsed()) {
-            add(session, new Unsubscribed(ended));
+            add(session, new Unsubscribed(ended, session.client.person().user()));
         }
     }
 

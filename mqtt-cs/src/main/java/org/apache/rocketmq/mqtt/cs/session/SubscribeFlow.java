@@ -177,6 +177,7 @@ final class SubscribeFlow {
             decide(request, refusal);
         } else if (existing != null) {
             request.subscription = existing;
+            session.node.events().replaced(session, existing.wanted, wanted);
             existing.wanted = wanted; // replaces the subscription [MQTT-3.8.4-3]
             if (existing.grant()) {
                 changed.computeIfAbsent(existing, first -> new ArrayList<>(1)).add(request);

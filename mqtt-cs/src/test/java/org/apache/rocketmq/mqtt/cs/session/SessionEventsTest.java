@@ -87,6 +87,11 @@ final class SessionEventsTest {
             }
 
             @Override
+            public void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {
+                started.add(client + " changed " + filter);
+            }
+
+            @Override
             public void sessionStarted(ClientId client, StartPoint from) {
                 started.add(client + " session");
             }
@@ -127,8 +132,8 @@ final class SessionEventsTest {
         assertThat(changes())
                 .containsExactly(
                         connected,
-                        new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_LEAST_ONCE))),
-                        new Unsubscribed(List.of(new TopicFilter("a/+"))),
+                        new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_LEAST_ONCE)), "somebody"),
+                        new Unsubscribed(List.of(new TopicFilter("a/+")), "somebody"),
                         new Disconnected(connected.connection(), "disconnect", "", null));
         assertThat(events).allMatch(event -> event.client().equals(C));
         assertThat(events.stream().map(ClientEvent::epoch).distinct()).hasSize(1);
@@ -141,7 +146,7 @@ final class SessionEventsTest {
         client.send(subscribe(1, "a/+", 1));
         client.send(subscribe(2, "a/+", 0));
         client.send(unsubscribe(3, "a/+"), unsubscribe(4, "never/subscribed"));
-        assertThat(started).containsExactly("c false a/+", "c false ended a/+");
+        assertThat(started).containsExactly("c false a/+", "c changed a/+", "c false ended a/+");
     }
 
     @Test
