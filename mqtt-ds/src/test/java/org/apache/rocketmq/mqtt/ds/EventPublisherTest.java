@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,10 +14,16 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
@@ -169,6 +176,55 @@ final class EventPublisherTest {
             ONE.unsubscribe("$SYS/#");
             assertThat(publisher.areUsed()).isFalse();
         }
+    }
+
+    @Test
+    void publishesOtherEventsToFiltersThatNameThem() throws Exception {
+        String prefix = "$SYS/brokers/+/clients/pump/";
+        TopicFilter filter = new TopicFilter("a/+");
+        List<ClientEvent.Granted> granted = List.of(
+                new ClientEvent.Granted(filter, Qos.AT_LEAST_ONCE),
+                new ClientEvent.Granted(
+                        new TopicFilter("b"), Qos.AT_MOST_ONCE, new SubscriptionOptions(true, false, 0)));
+        try (EventPublisher publisher = publisher(ONE, QUIET, name -> 0);
+                Subscriber all = ONE.subscribe(prefix + "#");
+                Subscriber subscribed = ONE.subscribe(prefix + "subscribed");
+                Subscriber unsubscribed = ONE.subscribe(prefix + "unsubscribed");
+                Subscriber dead = ONE.subscribe(prefix + "dead_letter")) {
+            publisher.add(Events.of("pump", 11, new ClientEvent.Subscribed(granted, "ann")));
+            publisher.add(Events.of("pump", 12, new ClientEvent.Unsubscribed(List.of(filter), "ann")));
+            publisher.add(Events.of("pump", 13, deadLetter("$SYS/brokers/one/clients/pump/dead_letter")));
+            publisher.add(Events.of("pump", 14, deadLetter("a/1")));
+
+            awaitEvents(
+                    subscribed,
+                    "username:ann,topic:'a/+',subopts:{qos:1,nl:0,rap:0}",
+                    "username:ann,topic:b,subopts:{qos:0,nl:1,rap:0}");
+            awaitEvents(unsubscribed, "username:ann,topic:'a/+'");
+            awaitEvents(dead, "topic:'a/1',qos:1,reason:late");
+            publisher.add(Events.connected("pump", 15));
+            await().atMost(30, SECONDS)
+                    .untilAsserted(() -> assertThat(all.received())
+                            .extracting(message -> message.topic().value())
+                            .containsExactly("$SYS/brokers/one/clients/pump/connected"));
+        } finally {
+            List.of("#", "subscribed", "unsubscribed", "dead_letter").forEach(each -> ONE.unsubscribe(prefix + each));
+        }
+    }
+
+    private static ClientEvent.DeadLetter deadLetter(String topic) {
+        return new ClientEvent.DeadLetter(new TopicName(topic), Qos.AT_LEAST_ONCE, "late");
+    }
+
+    private static void awaitEvents(Subscriber subscriber, String... properties) {
+        List<JsonElement> expected = Stream.of(properties)
+                .map(each -> "{clientid:pump,protocol:mqtt,ts:1700000000000,epoch:7," + each + "}")
+                .map(JsonParser::parseString)
+                .toList();
+        await().atMost(30, SECONDS)
+                .untilAsserted(() -> assertThat(subscriber.received())
+                        .map(message -> JsonParser.parseString(message.payload().utf8()))
+                        .containsExactlyInAnyOrderElementsOf(expected));
     }
 
     @Test

@@ -2,15 +2,22 @@
 package org.apache.rocketmq.mqtt.ds.event;
 
 import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Granted;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -23,18 +30,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes that a client connected or disconnected to MQTT topics, in the format of EMQX:
+ * Publishes events of clients to MQTT topics, in the format of EMQX:
  * {@code $SYS/brokers/{gateway}/clients/{client id}/connected}. Only while someone subscribes to them. Any thread.
  */
 final class ClientTopics implements EventSink, RouteListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientTopics.class);
 
+    private static final String SUBSCRIBED = "/subscribed";
+    private static final String UNSUBSCRIBED = "/unsubscribed";
+    private static final String DEAD_LETTER = "/dead_letter";
+
     private final String gateway;
     private final SystemMessages messages;
     private final Meters.Counter published;
     private final Meters.Counter failed;
     private final AtomicInteger filters = new AtomicInteger();
+
+    /**
+     * Events that go only to filters that end with their name, and the number of these filters. Subscribers of
+     * {@code clients/#} expect connects and disconnects only.
+     */
+    private final Map<String, AtomicInteger> optional = Map.of(
+            SUBSCRIBED, new AtomicInteger(), UNSUBSCRIBED, new AtomicInteger(), DEAD_LETTER, new AtomicInteger());
 
     ClientTopics(String gateway, SystemMessages messages, Meters meters) {
         this.gateway = gateway;
@@ -45,15 +63,21 @@ final class ClientTopics implements EventSink, RouteListener {
 
     @Override
     public void added(TopicFilter filter) {
-        if (SystemTopics.showsClients(filter.value())) {
-            filters.incrementAndGet();
-        }
+        count(filter.value(), 1);
     }
 
     @Override
     public void removed(TopicFilter filter) {
-        if (SystemTopics.showsClients(filter.value())) {
-            filters.decrementAndGet();
+        count(filter.value(), -1);
+    }
+
+    private void count(String filter, int change) {
+        if (SystemTopics.showsClients(filter)) {
+            filters.addAndGet(change);
+            AtomicInteger naming = optional.get(filter.substring(filter.lastIndexOf('/')));
+            if (naming != null) {
+                naming.addAndGet(change);
+            }
         }
     }
 
@@ -64,29 +88,58 @@ final class ClientTopics implements EventSink, RouteListener {
 
     @Override
     public CompletionStage<Void> publish(List<ClientEvent> events) {
-        return Stages.all(
-                events.stream().map(this::publish).filter(Objects::nonNull).toList());
+        List<CompletionStage<Void>> stored = new ArrayList<>();
+        for (ClientEvent event : events) {
+            String suffix = suffix(event.change());
+            if (suffix != null && isWanted(suffix)) {
+                List<JsonObject> payloads = payloads(event);
+                for (int i = 0; i < payloads.size(); i++) {
+                    String key = "event-" + event.id() + (i == 0 ? "" : "-" + i);
+                    stored.add(publish(event.client(), suffix, payloads.get(i), key));
+                }
+            }
+        }
+        return Stages.all(stored);
     }
 
-    private @Nullable CompletionStage<Void> publish(ClientEvent event) {
-        String name = event.change() instanceof Connected
-                ? "connected"
-                : event.change() instanceof Disconnected ? "disconnected" : null;
-        if (name == null) {
-            return null;
+    private boolean isWanted(String suffix) {
+        return optional.getOrDefault(suffix, filters).get() > 0;
+    }
+
+    /** The end of the topic; null if the event is not published. */
+    private static @Nullable String suffix(ClientEvent.Change change) {
+        if (change instanceof Connected) {
+            return "/connected";
+        } else if (change instanceof Disconnected) {
+            return "/disconnected";
+        } else if (change instanceof Subscribed) {
+            return SUBSCRIBED;
+        } else if (change instanceof Unsubscribed) {
+            return UNSUBSCRIBED;
+        } else if (change instanceof DeadLetter letter) {
+            // A subscriber that does not acknowledge these events would cause new ones without end.
+            String topic = letter.topic().value();
+            return SystemTopics.showsClients(topic) && topic.endsWith(DEAD_LETTER) ? null : DEAD_LETTER;
         }
-        String topic = SystemTopics.CLIENTS + level(gateway) + "/clients/"
-                + level(event.client().value()) + '/' + name;
+        return null;
+    }
+
+    private boolean mayReceive(String filter, String suffix) {
+        return SystemTopics.showsClients(filter) && (!optional.containsKey(suffix) || filter.endsWith(suffix));
+    }
+
+    private CompletionStage<Void> publish(ClientId client, String suffix, JsonObject payload, String key) {
+        String topic = SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(client.value()) + suffix;
         if (TopicName.fault(topic) != null) {
             failed.increment(); // the escaped client id is too long
-            return null;
+            return CompletableFuture.completedStage(null);
         }
         return messages.publish(
                         new TopicName(topic),
-                        payload(event),
+                        payload.toString(),
                         Qos.AT_LEAST_ONCE,
-                        filter -> SystemTopics.showsClients(filter.value()),
-                        "event-" + event.id())
+                        filter -> mayReceive(filter.value(), suffix),
+                        key)
                 .handle((done, fault) -> {
                     (fault == null ? published : failed).increment();
                     if (fault != null) {
@@ -96,7 +149,52 @@ final class ClientTopics implements EventSink, RouteListener {
                 });
     }
 
-    private static String payload(ClientEvent event) {
+    /** Each filter of a packet has a message of its own. */
+    private static List<JsonObject> payloads(ClientEvent event) {
+        if (event.change() instanceof Subscribed change) {
+            return change.subscriptions().stream()
+                    .map(each -> ofSubscription(event, change.user(), each))
+                    .toList();
+        } else if (event.change() instanceof Unsubscribed change) {
+            return change.filters().stream()
+                    .map(each -> ofFilter(event, change.user(), each))
+                    .toList();
+        } else if (event.change() instanceof DeadLetter letter) {
+            JsonObject json = ofTopic(event, letter.topic().value());
+            json.addProperty("qos", letter.qos().level());
+            json.addProperty("reason", letter.reason());
+            return List.of(json);
+        }
+        return List.of(ofConnection(event));
+    }
+
+    private static JsonObject ofSubscription(ClientEvent event, String user, Granted granted) {
+        JsonObject options = new JsonObject();
+        options.addProperty("qos", granted.qos().level());
+        options.addProperty("nl", granted.options().noLocal() ? 1 : 0);
+        options.addProperty("rap", granted.options().retainAsPublished() ? 1 : 0);
+        JsonObject json = ofFilter(event, user, granted.filter());
+        json.add("subopts", options);
+        return json;
+    }
+
+    private static JsonObject ofFilter(ClientEvent event, String user, TopicFilter filter) {
+        JsonObject json = ofTopic(event, filter.value());
+        json.addProperty("username", user);
+        return json;
+    }
+
+    private static JsonObject ofTopic(ClientEvent event, String topic) {
+        JsonObject json = new JsonObject();
+        json.addProperty("clientid", event.client().value());
+        json.addProperty("protocol", "mqtt");
+        json.addProperty("topic", topic);
+        json.addProperty("ts", event.atMillis());
+        json.addProperty("epoch", event.epoch());
+        return json;
+    }
+
+    private static JsonObject ofConnection(ClientEvent event) {
         JsonObject json = new JsonObject();
         if (event.change() instanceof Connected connected) {
             add(json, event, connected.connection());
@@ -108,7 +206,7 @@ final class ClientTopics implements EventSink, RouteListener {
             json.addProperty("reason", reason(disconnected));
             json.addProperty("disconnected_at", event.atMillis());
         }
-        return json.toString();
+        return json;
     }
 
     private static void add(JsonObject json, ClientEvent event, Connection connection) {
