@@ -15,9 +15,9 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
@@ -149,6 +149,7 @@ final class DiagnosisTest {
     void aClientWithoutASessionGetsNothingFromBeforeItsConnection() throws Exception {
         gateway.clients.connect("new", "ann", false, LATER);
         gateway.clients.connect("kept", "ann", true, LATER);
+        gateway.clients.positions.put(gateway.messages.queueOf(new TopicFilter("a/#")), QueuePosition.at(at(7)));
 
         assertThat(verdict("a.new", "new")).isEqualTo("was_away");
         assertThat(verdict("a.new", "kept")).isEqualTo("delivered");
@@ -179,10 +180,16 @@ final class DiagnosisTest {
     @Test
     void remembersWhyAClientDidNotGetAMessage() throws Exception {
         Map<Omission, String> verdicts = Map.of(
-                Omission.EXPIRED, "expired",
-                Omission.LARGER_THAN_ACCEPTED, "skipped",
-                Omission.OWN, "skipped",
-                Omission.STORED_WHILE_AWAY, "was_away");
+                Omission.EXPIRED,
+                "expired",
+                Omission.LARGER_THAN_ACCEPTED,
+                "skipped",
+                Omission.NOT_REPEATED,
+                "unknown",
+                Omission.RETAINED_INSTEAD,
+                "unknown",
+                Omission.AWAY_AT_QOS_0,
+                "was_away");
         for (Map.Entry<Omission, String> each : verdicts.entrySet()) {
             String client = each.getKey().name();
             store(client, "a/#", Qos.AT_MOST_ONCE, 6);
@@ -194,8 +201,8 @@ final class DiagnosisTest {
 
             assertThat(verdict("a.new", client)).isEqualTo(each.getValue());
         }
-        disconnect("STORED_WHILE_AWAY");
-        assertThat(verdict("a.new", "STORED_WHILE_AWAY"))
+        disconnect("AWAY_AT_QOS_0");
+        assertThat(verdict("a.new", "AWAY_AT_QOS_0"))
                 .as("sent to an earlier connection")
                 .isEqualTo("unknown");
     }
@@ -203,11 +210,7 @@ final class DiagnosisTest {
     private void omit(String client, String filter, Omission why) {
         gateway.traces.omitted(
                 new ClientId(client),
-                OmittedMessages.single(
-                        gateway.messages.queueOf(new TopicFilter(filter)),
-                        "b",
-                        new StoredMessage(FakeArchive.MESSAGE, 0, 5, 1_000),
-                        why));
+                OmittedMessages.single(gateway.messages.queueOf(new TopicFilter(filter)), "b", 5, why));
     }
 
     @Test
@@ -278,21 +281,22 @@ final class DiagnosisTest {
         TopicFilter filter = new TopicFilter("a/#");
         QueueName queue = gateway.messages.queueOf(filter);
         store("pump", filter, Qos.AT_LEAST_ONCE, Map.of(queue, at(6), retries, at(9)));
-        gateway.storedQueues.store(retries, FakeArchive.MESSAGE, 2_000);
-        assertThat(verdict("a.1", "pump")).isEqualTo("retrying");
+        gateway.storedQueues.store(retries, FakeArchive.MESSAGE, LATER + 2);
+        assertThat(verdict("a.new", "pump")).isEqualTo("retrying");
         store("pump", filter, Qos.AT_LEAST_ONCE, Map.of(queue, at(6), retries, at(10)));
-        assertThat(verdict("a.1", "pump")).isEqualTo("delivered");
+        assertThat(verdict("a.new", "pump")).isEqualTo("delivered");
 
-        gateway.storedQueues.store(gateway.storedQueues.deadLetterQueueOf(pump), FakeArchive.MESSAGE, 3_000);
-        assertThat(verdict("a.1", "pump")).isEqualTo("dead_letter");
+        gateway.storedQueues.store(gateway.storedQueues.deadLetterQueueOf(pump), FakeArchive.MESSAGE, LATER + 3);
+        assertThat(verdict("a.new", "pump")).isEqualTo("dead_letter");
 
         store("pump", filter, Qos.AT_LEAST_ONCE, Map.of(queue, at(6), direct, at(9)));
-        gateway.storedQueues.store(direct, FakeArchive.MESSAGE, 4_000);
-        assertThat(verdict("a.1", "pump")).isEqualTo("waiting");
+        gateway.storedQueues.store(direct, FakeArchive.MESSAGE, LATER + 4);
+        assertThat(verdict("a.new", "pump")).isEqualTo("waiting");
         store("pump", filter, Qos.AT_LEAST_ONCE, Map.of(queue, at(6), direct, at(10)));
-        JsonObject delivered = why("a.1", "pump");
+        JsonObject delivered = why("a.new", "pump");
         assertThat(delivered.get("verdict").getAsString()).isEqualTo("delivered");
-        assertThat(delivered.get("text").getAsString()).contains("delivered again at 1970-01-01T00:00:04Z");
+        assertThat(delivered.get("text").getAsString())
+                .contains("delivered again at " + Instant.ofEpochMilli(LATER + 4));
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -38,6 +39,11 @@ record FakeArchive(QueueName queue) implements MessageArchive {
 
     @Override
     public CompletionStage<Optional<Found>> find(String id) {
+        if (id.startsWith("own.")) { // published by the client "car" at the time in its id
+            Message own = new Message(MESSAGE.topic(), MESSAGE.payload(), MESSAGE.qos(), false, new ClientId("car"));
+            return CompletableFuture.completedStage(
+                    Optional.of(new Found(own, "b", 5, Long.parseLong(id.substring(4)), Set.of(queue))));
+        }
         return CompletableFuture.completedStage(
                 switch (id) {
                     case "a.1" -> Optional.of(new Found(MESSAGE, "b", 5, 1_000, Set.of(queue), true));

@@ -11,9 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -28,6 +31,10 @@ final class FakeClients implements ConnectedClients {
     private final TreeMap<String, Connection> connections = new TreeMap<>();
     final Map<QueueName, StartPoint> moved = new ConcurrentHashMap<>();
     private final TreeMap<String, Boolean> wills = new TreeMap<>();
+    final Map<QueueName, QueuePosition> positions = new ConcurrentHashMap<>();
+    volatile SubscriptionOptions options = SubscriptionOptions.NONE;
+    /** The one with packet id 1 was sent at second 7. */
+    volatile List<Delivery> inflight = List.of();
 
     FakeClients(FakeDirectory directory, String gateway) {
         this.directory = directory;
@@ -78,8 +85,12 @@ final class FakeClients implements ConnectedClients {
     @Override
     public synchronized CompletionStage<Optional<Details>> describe(ClientId client) {
         return CompletableFuture.completedStage(Optional.ofNullable(connections.get(client.value()))
-                .map(connection ->
-                        new Details(connection, List.of(new Subscribed(FILTER, Qos.AT_LEAST_ONCE, 3)), List.of())));
+                .map(connection -> new Details(
+                        connection,
+                        List.of(new Subscribed(FILTER, Qos.AT_LEAST_ONCE, 3, options)),
+                        inflight,
+                        Map.of(1, 7_000L),
+                        positions)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +26,26 @@ final class FakeQueues implements StoredQueues {
             2_000,
             "not acknowledged");
 
-    private final Map<QueueName, Entry> latest = new ConcurrentHashMap<>();
+    private final Map<QueueName, List<Entry>> latest = new ConcurrentHashMap<>();
+
+    /** Messages of each queue at the broker {@code other}, from position 0 on. */
+    volatile long atOtherBroker;
 
     /** Replaces the latest message of a queue. */
     void store(QueueName queue, Message message, long storedAtMillis) {
-        latest.put(queue, new Entry("copy." + storedAtMillis, message, "b", storedAtMillis, null));
+        store(queue, message, storedAtMillis, 1);
+    }
+
+    void store(QueueName queue, Message message, long storedAtMillis, int times) {
+        latest.put(
+                queue,
+                Collections.nCopies(times, new Entry("copy." + storedAtMillis, message, "b", storedAtMillis, null, 9)));
     }
 
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
-        return CompletableFuture.completedStage(new Waiting(10 - from.at("b"), 1_000));
+        return CompletableFuture.completedStage(
+                new Waiting(10 - from.at("b") + Math.max(0, atOtherBroker - from.at("other")), 1_000));
     }
 
     @Override
@@ -44,7 +55,7 @@ final class FakeQueues implements StoredQueues {
 
     @Override
     public CompletionStage<List<Entry>> latest(QueueName queue, int most) {
-        return CompletableFuture.completedStage(List.of(latest.getOrDefault(queue, LATEST)));
+        return CompletableFuture.completedStage(latest.getOrDefault(queue, List.of(LATEST)));
     }
 
     @Override

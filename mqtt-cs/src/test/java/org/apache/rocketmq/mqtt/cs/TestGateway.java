@@ -10,13 +10,16 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
@@ -24,6 +27,7 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
+import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.share.GroupStatus;
 
@@ -160,6 +164,13 @@ public final class TestGateway implements AutoCloseable {
             client.channel().advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
         }
         run();
+    }
+
+    public ConnectedClients.Details describe(String clientId) {
+        CompletionStage<Optional<ConnectedClients.Details>> details =
+                new LocalClients(node, clock.eventLoop()).describe(new ClientId(clientId));
+        run();
+        return details.toCompletableFuture().join().orElseThrow();
     }
 
     public long count(String name, String... tags) {

@@ -137,6 +137,17 @@ final class ApiTest {
     }
 
     @Test
+    void knowsThatACleanSessionGotAMessage() throws Exception {
+        String name = GatewayUnderTest.fresh();
+        Mqtt3BlockingClient client = gateway.hive(name);
+        client.connect();
+        client.subscribeWith().topicFilter(name).qos(MqttQos.AT_MOST_ONCE).send();
+        String message = publish(name, "m");
+        await().atMost(PATIENCE_SECONDS, SECONDS).until(() -> verdict(message, name), "delivered"::equals);
+        client.disconnect();
+    }
+
+    @Test
     void knowsWhatAClientMissedWhileItWasAway() throws Exception {
         String topic = GatewayUnderTest.fresh();
         String id = "client-" + topic;

@@ -75,7 +75,7 @@ final class Commands {
                     List.of("ID"),
                     "/clients/{id}/inflight",
                     List.of(),
-                    List.of("packetId", "qos", "state", "topic", "payloadBytes", "storedAt"),
+                    List.of("packetId", "qos", "state", "topic", "payloadBytes", "storedAt", "sentAt"),
                     "messages that were sent and not acknowledged"),
             Command.list(
                     "clients deadletters",

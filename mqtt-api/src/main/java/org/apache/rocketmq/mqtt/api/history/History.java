@@ -69,6 +69,12 @@ public record History(
             }
 
             @Override
+            public void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {
+                changesOf(isStored).changed(client, filter);
+                next.subscriptionChanged(client, isStored, filter);
+            }
+
+            @Override
             public void subscriptionEnded(ClientId client, boolean isStored, TopicFilter filter) {
                 changesOf(isStored).ended(client, filter);
                 next.subscriptionEnded(client, isStored, filter);

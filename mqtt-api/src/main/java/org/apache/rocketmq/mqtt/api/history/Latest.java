@@ -34,7 +34,7 @@ final class Latest<T> {
     long since(long created, ToLongFunction<T> time) {
         long end = added.get();
         T oldest = end <= elements.length() ? null : elements.getAcquire(indexOf(end));
-        return oldest == null ? created : time.applyAsLong(oldest);
+        return oldest == null ? created : time.applyAsLong(oldest) + 1; // a lost one may have the same time
     }
 
     /** The oldest first. May leave out an element that is being added. */

@@ -7,9 +7,10 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 
-/** Remembers the latest messages that clients of this gateway did not get, some 5 MB at most. Safe for any thread. */
+/** Remembers the latest messages that clients of this gateway did not get, some 6 MB at most. Safe for any thread. */
 public final class Omissions {
 
     private static final int MAX_OMISSIONS = 50_000;
@@ -18,14 +19,7 @@ public final class Omissions {
     private final LongSupplier clock;
     private final long createdAtMillis;
 
-    /** Messages of one queue, from one log position to another. */
-    private record Omitted(
-            ClientId client, QueueName queue, String broker, long from, long end, Omission why, long atMillis) {
-
-        boolean includes(String at, long position) {
-            return from <= position && position < end && broker.equals(at);
-        }
-    }
+    private record Omitted(ClientId client, OmittedMessages messages, long atMillis) {}
 
     /** @param clock milliseconds since 1970 */
     Omissions(LongSupplier clock) {
@@ -34,22 +28,22 @@ public final class Omissions {
     }
 
     void add(ClientId client, OmittedMessages messages) {
-        omitted.add(new Omitted(
-                client,
-                messages.queue(),
-                messages.broker(),
-                messages.first().commitLogOffset(),
-                messages.end(),
-                messages.why(),
-                clock.getAsLong()));
+        omitted.add(new Omitted(client, messages, clock.getAsLong()));
     }
 
-    /** Why a client did not get a message, by queue. Of the messages that were stored while it was away, it got some. */
-    public Map<QueueName, Omission> find(ClientId client, String broker, long position) {
+    /**
+     * Why a client did not get a message, by queue.
+     *
+     * @param qos as published; the range of an absence stands only for its messages of QoS 0
+     */
+    public Map<QueueName, Omission> find(ClientId client, String broker, long position, Qos qos) {
         Map<QueueName, Omission> found = new HashMap<>();
         omitted.stream()
-                .filter(each -> each.client.equals(client) && each.includes(broker, position))
-                .forEach(each -> found.put(each.queue, each.why));
+                .filter(each -> each.client.equals(client))
+                .map(Omitted::messages)
+                .filter(each -> each.includes(broker, position))
+                .filter(each -> each.why() != Omission.STORED_WHILE_AWAY || qos == Qos.AT_MOST_ONCE)
+                .forEach(each -> found.put(each.queue(), each.why()));
         return found;
     }
 

@@ -15,6 +15,7 @@ public final class PositionMoves {
 
     private final Latest<Move> moves = new Latest<>(MAX_MOVES);
     private final LongSupplier clock;
+    private final long createdAtMillis;
 
     /** The client did not get the messages of a queue from one point to another, or gets some of them again. */
     private record Move(ClientId client, QueueName queue, StartPoint from, StartPoint to, long atMillis) {
@@ -30,6 +31,7 @@ public final class PositionMoves {
     /** @param clock milliseconds since 1970 */
     PositionMoves(LongSupplier clock) {
         this.clock = clock;
+        this.createdAtMillis = clock.getAsLong();
     }
 
     public void add(ClientId client, Map<QueueName, StartPoint> from, Map<QueueName, StartPoint> to) {
@@ -49,5 +51,10 @@ public final class PositionMoves {
                 .filter(each -> each.client.equals(client) && each.changesWhetherItGets(broker, position))
                 .forEach(each -> found.put(each.queue, new Moved(each.atMillis, each.to.at(broker) > position)));
         return found;
+    }
+
+    /** Since when no move is missing. */
+    public long sinceMillis() {
+        return moves.since(createdAtMillis, Move::atMillis);
     }
 }

@@ -24,23 +24,29 @@ public final class SubscriptionHistory {
     }
 
     /**
-     * The start or the end of a subscription, or the start of a session.
+     * The start, the end or new options of a subscription, or the start of a session.
      *
      * @param filter null for a session, in which the client gets the messages that are sent to it
-     * @param from the first messages that the client gets; null for an end
+     * @param from the first messages that the client gets; null unless it is a start
+     * @param isOfOptions whether the subscription only got another QoS or No Local option
      */
     public record Change(
             ClientId client,
             @Nullable TopicFilter filter,
             @Nullable StartPoint from,
+            boolean isOfOptions,
             long atMillis) {}
 
     void started(ClientId client, @Nullable TopicFilter filter, StartPoint from) {
-        changes.add(new Change(client, filter, from, clock.getAsLong()));
+        changes.add(new Change(client, filter, from, false, clock.getAsLong()));
     }
 
     void ended(ClientId client, TopicFilter filter) {
-        changes.add(new Change(client, filter, null, clock.getAsLong()));
+        changes.add(new Change(client, filter, null, false, clock.getAsLong()));
+    }
+
+    void changed(ClientId client, TopicFilter filter) {
+        changes.add(new Change(client, filter, null, true, clock.getAsLong()));
     }
 
     /** The changes of a client, the earliest first. */

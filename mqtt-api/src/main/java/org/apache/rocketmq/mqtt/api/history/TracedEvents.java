@@ -77,6 +77,11 @@ public record TracedEvents(Tracer tracer, ClientEvents next) implements ClientEv
     }
 
     @Override
+    public void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {
+        next.subscriptionChanged(client, isStored, filter);
+    }
+
+    @Override
     public void subscriptionEnded(ClientId client, boolean isStored, TopicFilter filter) {
         next.subscriptionEnded(client, isStored, filter);
     }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.history;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +11,6 @@ import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
-import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -48,11 +46,6 @@ public final class Traces implements Tracer {
     @Override
     public void omitted(ClientId client, OmittedMessages messages) {
         omissions.add(client, messages);
-        if (isActive()) {
-            String topic = messages.first().message().topic().value();
-            add(TraceStep.of(
-                    Kind.NOT_SENT, client, topic, null, messages.why().name().toLowerCase(Locale.ROOT)));
-        }
     }
 
     @Override

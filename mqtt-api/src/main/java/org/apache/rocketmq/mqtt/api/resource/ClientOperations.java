@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Search;
@@ -25,6 +26,7 @@ final class ClientOperations {
     final Operation<Ids, Connections> find;
     final Operation<SearchRequest, Connections> search;
     final Operation<Ids, Details> describe;
+    final Operation<Ids, Progress> progress;
     final Operation<DisconnectRequest, Disconnected> disconnect;
     final Operation<Most, Connections> behind;
     final Operation<TopicRequest, Subscribers> subscribers;
@@ -68,6 +70,7 @@ final class ClientOperations {
         find = calls.define("clients.find", Ids.class, Connections.class, this::find);
         search = calls.define("clients.search", SearchRequest.class, Connections.class, this::search);
         describe = calls.define("clients.describe", Ids.class, Details.class, this::describe);
+        progress = calls.define("clients.progress", Ids.class, Progress.class, this::progress);
         disconnect = calls.define("clients.disconnect", DisconnectRequest.class, Disconnected.class, this::disconnect);
         behind = calls.define(
                 "clients.behind",
@@ -104,7 +107,7 @@ final class ClientOperations {
             ConnectedClients.Details details = found.get();
             List<Delivery> shown =
                     details.inflight().stream().limit(MAX_INFLIGHT).toList();
-            return inflight.read(shown)
+            return inflight.read(shown, details.sentAtMillis())
                     .thenApply(messages -> new Details(
                             Connected.of(gateway, details.connection()),
                             details.subscriptions().stream()
@@ -112,6 +115,12 @@ final class ClientOperations {
                                     .toList(),
                             messages));
         });
+    }
+
+    private CompletionStage<Progress> progress(Ids request) {
+        return clients.get()
+                .describe(new ClientId(request.ids().get(0)))
+                .thenApply(found -> found.map(Progress::of).orElseGet(() -> Progress.of(SessionState.EMPTY)));
     }
 
     private static Subscription subscription(ConnectedClients.Subscribed subscribed) {

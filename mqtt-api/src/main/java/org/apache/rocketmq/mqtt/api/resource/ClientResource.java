@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -83,7 +84,7 @@ record ClientResource(
     }
 
     /** Without the number of dead letters. */
-    CompletionStage<ClientDetails> details(Found found) {
+    private CompletionStage<ClientDetails> details(Found found) {
         return found.entry().node() == null ? absent(found) : connected(found);
     }
 
@@ -136,12 +137,14 @@ record ClientResource(
         return find(id(request)).thenCompose(this::inflight).thenApply(InflightPage::new);
     }
 
-    CompletionStage<List<InflightReader.InflightMessage>> inflight(Found found) {
+    private CompletionStage<List<InflightReader.InflightMessage>> inflight(Found found) {
         ClientDirectory.Entry entry = found.entry();
         return entry.node() == null
-                ? inflight.read(found.state().inflight().stream()
-                        .limit(ClientOperations.MAX_INFLIGHT)
-                        .toList())
+                ? inflight.read(
+                        found.state().inflight().stream()
+                                .limit(ClientOperations.MAX_INFLIGHT)
+                                .toList(),
+                        Map.of())
                 : operations
                         .describe
                         .ask(entry.node(), new Ids(List.of(entry.client().value())))

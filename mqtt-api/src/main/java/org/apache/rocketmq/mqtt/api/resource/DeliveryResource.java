@@ -45,11 +45,20 @@ record DeliveryResource(MessageResource messages, ClientResource clients, Diagno
     }
 
     private CompletionStage<Explanation> explain(ClientDirectory.Found client, Found message) {
-        return clients.details(client)
-                .thenCombine(
-                        clients.inflight(client),
-                        (details, inflight) ->
-                                new Diagnosis.Known(client, details, inflight, () -> clients.details(client)))
-                .thenCompose(known -> diagnosis.explain(known, message));
+        ClientDirectory.Entry entry = client.entry();
+        if (entry.node() == null) {
+            return diagnosis.explain(new Diagnosis.Known(entry, Progress.of(client.state())), message);
+        }
+        return clients.operations()
+                .progress
+                .ask(
+                        entry.node(),
+                        new ClientOperations.Ids(List.of(entry.client().value())))
+                .thenCompose(progress -> progress.connectedAt() == null
+                        ? CompletableFuture.completedStage(Explanation.of(
+                                entry.client(),
+                                Verdict.UNKNOWN,
+                                "The client is connecting or disconnecting. Ask again."))
+                        : diagnosis.explain(new Diagnosis.Known(entry, progress), message));
     }
 }

@@ -2,26 +2,23 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.api.resource.ClientResource.ClientDetails;
+import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Copies;
 import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Copy;
 import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Purpose;
 import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
-import org.apache.rocketmq.mqtt.api.resource.InflightReader.InflightMessage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
-import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 
 /**
  * Finds out why a client received a message, or did not, without earlier tracing. A message has a place in the light
@@ -32,26 +29,25 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
     /** Subscriptions of the client that are examined. Each takes several requests to RocketMQ. */
     private static final int MAX_MATCHES = 10;
 
-    /**
-     * What is known of a client that is connected or has a stored session.
-     *
-     * @param inflight messages that it has not acknowledged
-     * @param again asks for the details once more
-     */
-    record Known(
-            ClientDirectory.Found client,
-            ClientDetails details,
-            List<InflightMessage> inflight,
-            Supplier<CompletionStage<ClientDetails>> again) {
+    private static final String TOO_MANY_COPIES =
+            "The message was sent. The client has too many retries or dead letters since to tell whether it is one.";
+    private static final String NO_POSITION = "The position of the client in the queue of the message is not known.";
+
+    /** A client that is connected or has a stored session. Evidence is read after its progress, so that it covers it. */
+    record Known(ClientDirectory.Entry entry, Progress progress) {
 
         ClientId id() {
-            return client.entry().client();
+            return entry.client();
         }
     }
 
     CompletionStage<Explanation> explain(Known client, Found message) {
-        return evidence.find(client.id(), client.client().entry().isStored(), message)
-                .thenCompose(remembered -> explain(client, message, new PastDelivery(message, remembered)));
+        return past(client, message).thenCompose(past -> explain(client, message, past));
+    }
+
+    private CompletionStage<PastDelivery> past(Known client, Found message) {
+        return evidence.find(client.id(), client.entry().isStored(), message)
+                .thenApply(remembered -> new PastDelivery(message, remembered));
     }
 
     CompletionStage<Explanation> explainWithoutSession(ClientId client, Found message) {
@@ -62,68 +58,50 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
     private CompletionStage<Explanation> explain(Known client, Found message, PastDelivery past) {
         QueueName direct = queues.peerQueueOf(client.id());
         if (message.queues().contains(direct)) {
-            return explain(
-                    new Match(client, message, directQueue(client.details(), message.message()), true), direct, past);
+            return explain(Match.direct(client, message, direct), past);
         }
-        return client.details().subscriptions().stream()
+        return client.progress().subscriptions().stream()
                 .filter(each -> matches(new TopicFilter(each.filter()), message.message()))
                 .limit(MAX_MATCHES)
-                .map(each -> explain(new Match(client, message, each, false), past))
+                .map(each -> explain(client, each, past))
                 .reduce((one, other) -> one.thenCombine(other, Explanation::better))
                 .orElseGet(() -> answer(past.withoutSubscription(client.id())));
     }
 
-    private CompletionStage<Explanation> explain(Match match, PastDelivery past) {
-        TopicFilter filter = new TopicFilter(match.subscription().filter());
+    private CompletionStage<Explanation> explain(Known client, Progress.Subscription subscription, PastDelivery past) {
+        TopicFilter filter = new TopicFilter(subscription.filter());
+        Match match = new Match(client, past.message(), subscription, queues.queueOf(filter), false);
         if (filter.isShared()) {
             return answer(match.is(
                     Verdict.UNKNOWN, "The subscription is shared: any member of the group may have the message."));
         }
-        QueueName queue = queues.queueOf(filter);
-        return match.message().queues().contains(queue)
-                ? explain(match, queue, past)
+        return match.message().queues().contains(match.queue())
+                ? explain(match, past)
                 : answer(past.withoutPlace(match));
     }
 
-    private CompletionStage<Explanation> explain(Match match, QueueName queue, PastDelivery past) {
-        Long behind = match.subscription().behind();
-        if (behind == null) {
-            return answer(match.is(Verdict.UNKNOWN, "RocketMQ or the gateway of the client does not answer."));
+    private CompletionStage<Explanation> explain(Match match, PastDelivery past) {
+        Optional<Progress.Sent> sent = match.inFlight();
+        if (sent.isPresent()) {
+            return answer(match.isInFlight(Verdict.IN_FLIGHT, "", sent.get()));
         }
-        Found message = match.message();
-        return stored.waiting(queue, new StartPoint(Map.of(message.broker(), message.position())))
-                .thenCompose(from -> messagesAhead(match, queue, from))
-                .thenCompose(ahead -> ahead < 0 ? passed(match, queue, past) : answer(waiting(match, ahead, past)));
+        QueuePosition position = match.position();
+        if (position == null) {
+            return answer(match.is(Verdict.UNKNOWN, NO_POSITION));
+        }
+        return match.isWaiting()
+                ? messagesAhead(match, position).thenApply(ahead -> waiting(match, ahead, past))
+                : passed(match, past);
     }
 
-    /**
-     * How many messages the client gets before this one; -1 if its position is behind the message.
-     *
-     * @param from the message and all behind it
-     */
-    private static CompletionStage<Long> messagesAhead(Match match, QueueName queue, Waiting from) {
-        Found message = match.message();
-        long behind = match.behind();
-        StartPoint position = match.client().client().state().positions().get(queue);
-        if (match.isAway() && position != null && position.at(message.broker()) != StartPoint.UNKNOWN) {
-            return CompletableFuture.completedStage(
-                    position.at(message.broker()) <= message.position() ? Math.max(0, behind - from.messages()) : -1);
-        }
-        return from.messages() <= behind
-                ? CompletableFuture.completedStage(behind - from.messages())
-                : match.client()
-                        .again()
-                        .get() // the first answer does not count the messages that have arrived since
-                        .thenApply(later -> from.messages() <= match.behindIn(later) ? 0L : -1L);
-    }
-
-    /** Each client receives the messages that are sent to it, as if it had subscribed to their topic. */
-    static Backlog.Subscription directQueue(ClientDetails details, Message message) {
-        long ofOthers = details.subscriptions().stream()
-                .mapToLong(each -> each.behind() == null ? 0 : each.behind())
-                .sum();
-        return new Backlog.Subscription(
-                message.topic().value(), 2, details.isComplete() ? details.behind() - ofOthers : null, null);
+    /** Messages of other brokers do not count: the client gets them independently. */
+    private CompletionStage<Long> messagesAhead(Match match, QueuePosition position) {
+        String broker = match.message().broker();
+        long end = match.message().position();
+        long taken =
+                position.earlyAt(broker).stream().filter(each -> each < end).count();
+        return stored.count(match.queue(), broker, position.next().at(broker), end)
+                .thenApply(count -> Math.max(0, count - taken));
     }
 
     private static boolean matches(TopicFilter filter, Message message) {
@@ -140,7 +118,10 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
         if (match.hasExpired()) {
             return match.is(Verdict.EXPIRED, "The message expired before it was sent.");
         }
-        Instant awaySince = match.client().details().client().disconnectedAt();
+        if (match.isOwn() && match.subscription().noLocal()) {
+            return match.is(Verdict.SKIPPED, Match.OWN);
+        }
+        Instant awaySince = Client.of(match.client().entry(), null).disconnectedAt();
         if (match.isAtMostOnce() && awaySince != null) {
             return awaySince.isBefore(match.storedAt())
                     ? match.is(Verdict.WAS_AWAY, Match.WAS_AWAY)
@@ -155,56 +136,80 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
                         : "The client is away since " + awaySince + ". When it connects, it gets the message" + others
                                 + ".",
                 match.subscription().filter(),
-                ahead);
+                ahead,
+                null);
     }
 
-    private CompletionStage<Explanation> passed(Match match, QueueName queue, PastDelivery past) {
-        if (match.isInFlight(match.storedAt())) {
-            return answer(
-                    match.is(Verdict.IN_FLIGHT, "The message was sent, and the client has not acknowledged it yet."));
-        }
-        Client client = match.client().details().client();
-        Client.Connection connection = client.connection();
-        if (!client.persistent() && connection != null && match.storedAt().isBefore(connection.connectedAt())) {
+    private CompletionStage<Explanation> passed(Match match, PastDelivery past) {
+        if (match.isBeforeCleanSession()) {
             return answer(past.withoutSession(match.client().id()));
+        }
+        Explanation original = past.explain(match);
+        boolean mayBeSent = original.verdict() == Verdict.DELIVERED || original.verdict() == Verdict.UNKNOWN;
+        if (match.message().message().qos() == Qos.AT_MOST_ONCE || !mayBeSent) {
+            return answer(original);
         }
         return new CopyFinder(queues, stored)
                 .find(match.client().id(), match.message())
-                .thenApply(
-                        copies -> copies.isEmpty() ? past.explain(match, queue.value()) : latest(match, copies.get(0)));
+                .thenCompose(copies -> withCopies(match, original, copies)
+                        .thenApply(result -> result.verdict() == Verdict.DELIVERED && !copies.isComplete()
+                                ? match.is(Verdict.UNKNOWN, TOO_MANY_COPIES)
+                                : result));
     }
 
-    /** What became of the message, from its latest copy. */
-    private static Explanation latest(Match match, Copy copy) {
-        if (copy.purpose() == Purpose.DEAD_LETTER) {
-            return match.is(
-                    Verdict.DEAD_LETTER, "The client did not acknowledge the message, and the gateway gave it up.");
+    /** Copies are recognized by topic and payload, so they may belong to equal messages. Then any of them may be it. */
+    private CompletionStage<Explanation> withCopies(Match match, Explanation original, Copies copies) {
+        if (copies.items().isEmpty()) {
+            return answer(original);
         }
-        Long waiting =
-                directQueue(match.client().details(), match.message().message()).behind();
-        if (waiting == null) {
-            return match.is(Verdict.UNKNOWN, "RocketMQ or the gateway of the client does not answer.");
+        Copy latest = copies.items().get(0);
+        if (latest.purpose() == Purpose.DEAD_LETTER) {
+            return answer(match.is(
+                    Verdict.DEAD_LETTER, "The client did not acknowledge the message, and the gateway gave it up."));
         }
+        Optional<Explanation> pending = copies.items().stream()
+                .flatMap(each -> pending(match, each).stream())
+                .findFirst();
+        if (pending.isPresent()) {
+            return answer(pending.get());
+        }
+        Optional<Copy> givenUp = copies.givenUp();
+        if (givenUp.isPresent() && givenUp.get().purpose() == Purpose.DEAD_LETTER) {
+            return answer(match.is(Verdict.UNKNOWN, "The gateway gave up this message, or an equal one."));
+        }
+        return givenUp.isEmpty() && original.verdict() != Verdict.DELIVERED
+                ? answer(original)
+                : past(match.client(), latest.message()).thenApply(past -> passedCopy(match, latest, past));
+    }
+
+    /** Empty unless the copy waits or is in flight. */
+    private static Optional<Explanation> pending(Match match, Copy copy) {
+        Match again = Match.direct(match.client(), copy.message(), copy.queue());
         boolean isRetry = copy.purpose() == Purpose.RETRY;
-        boolean isInFlight = match.isInFlight(copy.storedAt());
-        if (!isInFlight && waiting <= copy.newer()) {
-            return match.hasExpired()
-                    ? match.is(
-                            Verdict.UNKNOWN,
-                            "The client did not acknowledge the message at first. It got it again, or it expired.")
-                    : match.is(
-                            Verdict.DELIVERED,
-                            isRetry
-                                    ? "The client acknowledged the message when it was sent again."
-                                    : "The message was given up, and delivered again at " + copy.storedAt()
-                                            + ". The client acknowledged it then.");
+        Optional<Progress.Sent> sent = again.inFlight();
+        if (sent.isPresent()) {
+            return Optional.of(
+                    match.isInFlight(isRetry ? Verdict.RETRYING : Verdict.IN_FLIGHT, origin(copy), sent.get()));
         }
-        if (isRetry) {
-            return match.is(Verdict.RETRYING, "The client did not acknowledge the message, which is sent again.");
-        }
-        return match.is(
-                isInFlight ? Verdict.IN_FLIGHT : Verdict.WAITING,
-                "The message was given up, and delivered again at " + copy.storedAt() + ". "
-                        + (isInFlight ? "The client has not acknowledged it yet." : "It waits for the client."));
+        return again.isWaiting()
+                ? Optional.of(match.is(
+                        isRetry ? Verdict.RETRYING : Verdict.WAITING, origin(copy) + "It waits to be sent again."))
+                : Optional.empty();
+    }
+
+    /** A copy needs the same proof as any message. */
+    private static Explanation passedCopy(Match match, Copy copy, PastDelivery past) {
+        Match again = Match.direct(match.client(), copy.message(), copy.queue());
+        Explanation result = again.position() == null ? again.is(Verdict.UNKNOWN, NO_POSITION) : past.explain(again);
+        return result.verdict() == Verdict.DELIVERED
+                ? match.is(Verdict.DELIVERED, origin(copy) + "It was acknowledged later.")
+                : match.is(Verdict.UNKNOWN, origin(copy) + "There is no proof that its copy arrived. " + result.text());
+    }
+
+    private static String origin(Copy copy) {
+        return copy.purpose() == Purpose.RETRY
+                ? "The client did not acknowledge the message at first. "
+                : "The message was given up, and delivered again at "
+                        + Instant.ofEpochMilli(copy.message().storedAtMillis()) + ". ";
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * have happened.
  *
  * @param changes of subscriptions that match the message, and new sessions, the earliest first
+ * @param changedFilters subscriptions that got another QoS or No Local option after the message was stored
  * @param changesSince earlier changes may be missing
  * @param connections that have ended after the message was stored
  * @param connectionsSince earlier connections may be missing
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Evidence(
         List<Change> changes,
+        List<String> changedFilters,
         Instant changesSince,
         List<Connection> connections,
         Instant connectionsSince,
@@ -33,7 +35,7 @@ record Evidence(
         Instant omissionsSince) {
 
     static final Evidence NONE =
-            new Evidence(List.of(), Instant.MIN, List.of(), Instant.MIN, Map.of(), Map.of(), Instant.MIN);
+            new Evidence(List.of(), List.of(), Instant.MIN, List.of(), Instant.MIN, Map.of(), Map.of(), Instant.MIN);
 
     /**
      * The start or the end of a subscription, or the start of a session.
@@ -74,6 +76,8 @@ record Evidence(
                 Stream.concat(changes.stream(), other.changes.stream())
                         .sorted((one, two) -> one.at.compareTo(two.at))
                         .toList(),
+                Stream.concat(changedFilters.stream(), other.changedFilters.stream())
+                        .toList(),
                 later(changesSince, other.changesSince),
                 Stream.concat(connections.stream(), other.connections.stream()).toList(),
                 later(connectionsSince, other.connectionsSince),
@@ -86,6 +90,7 @@ record Evidence(
     Evidence since(Instant time) {
         return new Evidence(
                 changes,
+                changedFilters,
                 later(changesSince, time),
                 connections,
                 later(connectionsSince, time),

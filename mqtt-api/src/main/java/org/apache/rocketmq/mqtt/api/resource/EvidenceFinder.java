@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 
@@ -38,7 +40,14 @@ final class EvidenceFinder {
      * @param isStored whether the session of the client continues after the connection
      * @param position log position of the message at the broker
      */
-    record Question(String client, boolean isStored, String topic, String broker, long position, long storedAtMillis) {}
+    record Question(
+            String client,
+            boolean isStored,
+            String topic,
+            Qos qos,
+            String broker,
+            long position,
+            long storedAtMillis) {}
 
     EvidenceFinder(History history, Omissions omissions, GatewayCalls calls) {
         this.history = history;
@@ -56,6 +65,7 @@ final class EvidenceFinder {
                 client.value(),
                 isStored,
                 message.message().topic().value(),
+                message.message().qos(),
                 message.broker(),
                 message.position(),
                 message.storedAtMillis());
@@ -70,7 +80,7 @@ final class EvidenceFinder {
         SubscriptionHistory changes = history.changesOf(question.isStored);
         Map<String, Omission> omitted = new HashMap<>();
         omissions
-                .find(client, question.broker, question.position)
+                .find(client, question.broker, question.position, question.qos)
                 .forEach((queue, why) -> omitted.put(queue.value(), why));
         Map<String, Move> moves = new HashMap<>();
         history.moves()
@@ -79,22 +89,33 @@ final class EvidenceFinder {
                         moves.put(queue.value(), new Move(Instant.ofEpochMilli(move.atMillis()), move.isSkipped())));
         return new Evidence(
                 changes(changes, client, question),
+                changedFilters(changes, client, question.storedAtMillis),
                 Instant.ofEpochMilli(changes.sinceMillis()),
                 connections(client, question.storedAtMillis),
                 Instant.ofEpochMilli(history.events().sinceMillis()),
                 omitted,
                 moves,
-                Instant.ofEpochMilli(omissions.sinceMillis()));
+                Instant.ofEpochMilli(
+                        Math.max(omissions.sinceMillis(), history.moves().sinceMillis())));
     }
 
     private static List<Change> changes(SubscriptionHistory changes, ClientId client, Question question) {
         TopicName topic = new TopicName(question.topic);
         return changes.of(client).stream()
+                .filter(each -> !each.isOfOptions())
                 .filter(each -> each.filter() == null || each.filter().matches(topic))
                 .map(each -> new Change(
                         each.filter() == null ? null : each.filter().value(),
                         each.from() == null ? null : each.from().at(question.broker),
                         Instant.ofEpochMilli(each.atMillis())))
+                .toList();
+    }
+
+    private static List<String> changedFilters(SubscriptionHistory changes, ClientId client, long sinceMillis) {
+        return changes.of(client).stream()
+                .filter(each -> each.isOfOptions() && each.atMillis() >= sinceMillis)
+                .map(each -> Objects.requireNonNull(each.filter()).value())
+                .distinct()
                 .toList();
     }
 

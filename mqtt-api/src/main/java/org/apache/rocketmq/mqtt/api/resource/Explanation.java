@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import com.google.gson.annotations.SerializedName;
+import java.time.Instant;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +11,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param text the verdict in a sentence
  * @param filter subscription that matches the message
- * @param ahead messages that the client gets before this one
+ * @param ahead messages of the same subscription and broker that the client gets before this one
+ * @param sentAt since when the message is in flight
  */
 record Explanation(
         String client,
         Verdict verdict,
         String text,
         @Nullable String filter,
-        @Nullable Long ahead) {
+        @Nullable Long ahead,
+        @Nullable Instant sentAt) {
 
     /** The further down, the better for the client. */
     enum Verdict {
@@ -50,7 +53,7 @@ record Explanation(
     }
 
     static Explanation of(ClientId client, Verdict verdict, String text) {
-        return new Explanation(client.value(), verdict, text, null, null);
+        return new Explanation(client.value(), verdict, text, null, null, null);
     }
 
     /** The better one of two subscriptions, since each gets the message. */

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -19,6 +20,7 @@ record InflightReader(LightQueues queues) {
      *
      * @param state sent; or released, if the client has confirmed it with PUBREC
      * @param topic null if the broker does not have the message any more, or does not answer
+     * @param sentAt null if an earlier connection sent the message first
      */
     record InflightMessage(
             int packetId,
@@ -26,37 +28,46 @@ record InflightReader(LightQueues queues) {
             String state,
             @Nullable String topic,
             @Nullable Integer payloadBytes,
-            @Nullable Instant storedAt) {}
+            @Nullable Instant storedAt,
+            @Nullable Instant sentAt) {}
 
     /** Never fails. */
-    CompletionStage<List<InflightMessage>> read(List<Delivery> deliveries) {
+    CompletionStage<List<InflightMessage>> read(List<Delivery> deliveries, Map<Integer, Long> sentAtMillis) {
         List<CompletableFuture<InflightMessage>> all = deliveries.stream()
-                .map(each -> read(each).toCompletableFuture())
+                .map(each -> read(each, sentAt(each, sentAtMillis)).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
     }
 
-    private CompletionStage<InflightMessage> read(Delivery delivery) {
+    static @Nullable Instant sentAt(Delivery delivery, Map<Integer, Long> millisByPacketId) {
+        Long millis = millisByPacketId.get(delivery.packetId());
+        return millis == null ? null : Instant.ofEpochMilli(millis);
+    }
+
+    private CompletionStage<InflightMessage> read(Delivery delivery, @Nullable Instant sentAt) {
         if (delivery.source() instanceof Delivery.Held held) {
-            return CompletableFuture.completedStage(message(delivery, held.message(), null));
+            return CompletableFuture.completedStage(message(delivery, sentAt, held.message(), null));
         }
         return queues.read((Delivery.Queued) delivery.source())
                 .thenApply(found -> message(
                         delivery,
+                        sentAt,
                         found.map(StoredMessage::message).orElse(null),
                         found.map(stored -> Instant.ofEpochMilli(stored.storedAtMillis()))
                                 .orElse(null)))
-                .exceptionally(fault -> message(delivery, null, null));
+                .exceptionally(fault -> message(delivery, sentAt, null, null));
     }
 
-    private static InflightMessage message(Delivery delivery, @Nullable Message message, @Nullable Instant storedAt) {
+    private static InflightMessage message(
+            Delivery delivery, @Nullable Instant sentAt, @Nullable Message message, @Nullable Instant storedAt) {
         return new InflightMessage(
                 delivery.packetId(),
                 delivery.qos().level(),
                 delivery.released() ? "released" : "sent",
                 message == null ? null : message.topic().value(),
                 message == null ? null : message.payload().size(),
-                storedAt);
+                storedAt,
+                sentAt);
     }
 }

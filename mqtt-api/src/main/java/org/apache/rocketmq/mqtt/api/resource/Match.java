@@ -2,44 +2,74 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
-import org.apache.rocketmq.mqtt.api.resource.ClientResource.ClientDetails;
+import java.util.Optional;
 import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message and the subscription of a client that matches it.
  *
+ * @param queue light queue from which the client gets the message
  * @param isDirect whether the message was sent to this client, which needs no subscription for it
  */
-record Match(Diagnosis.Known client, Found message, Backlog.Subscription subscription, boolean isDirect) {
+record Match(
+        Diagnosis.Known client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect) {
+
+    static final String OWN = "The client published the message itself, and its subscription excludes these.";
 
     static final String WAS_AWAY =
             "The client was not connected when the message was stored, and messages of QoS 0 are not kept for it.";
 
+    /** A client receives the messages in its own queues as if it had subscribed to their topic. */
+    static Match direct(Diagnosis.Known client, Found message, QueueName queue) {
+        String topic = message.message().topic().value();
+        return new Match(client, message, new Progress.Subscription(topic, 2, false), queue, true);
+    }
+
     Explanation is(Verdict verdict, String text) {
-        return new Explanation(client.id().value(), verdict, text, subscription.filter(), null);
+        return new Explanation(client.id().value(), verdict, text, subscription.filter(), null, null);
     }
 
-    boolean isAway() {
-        return client.client().entry().node() == null;
+    Explanation isInFlight(Verdict verdict, String prefix, Progress.Sent sent) {
+        String when = sent.at() == null ? "on an earlier connection" : "at " + sent.at();
+        String text = prefix + "The message was sent " + when + ", and the client has not acknowledged it yet.";
+        return new Explanation(client.id().value(), verdict, text, subscription.filter(), null, sent.at());
     }
 
-    /** Messages that wait for the client in the queue of the subscription. */
-    long behind() {
-        return subscription.behind() == null ? 0 : subscription.behind();
+    /** The position of the client in the queue; null if it cannot be compared with that of the message. */
+    @Nullable
+    QueuePosition position() {
+        QueuePosition position = client.progress().positions().get(queue.value());
+        boolean isKnown = position != null
+                && position.next().at(message.broker()) != StartPoint.UNKNOWN
+                && message.position() != StartPoint.UNKNOWN;
+        return isKnown ? position : null;
     }
 
-    /** The same in other details of the client. */
-    long behindIn(ClientDetails details) {
-        if (isDirect) {
-            Long direct = Diagnosis.directQueue(details, message.message()).behind();
-            return direct == null ? 0 : direct;
-        }
-        return details.subscriptions().stream()
-                .filter(each -> each.filter().equals(subscription.filter()) && each.behind() != null)
-                .mapToLong(Backlog.Subscription::behind)
-                .findFirst()
-                .orElse(0);
+    boolean isWaiting() {
+        QueuePosition position = position();
+        return position != null && !position.hasPassed(message.broker(), message.position());
+    }
+
+    /** Where the subscription began; null unless that was during the present connection. */
+    @Nullable
+    StartPoint start() {
+        QueuePosition position = position();
+        return position == null ? null : position.start();
+    }
+
+    /** Whether the session ends with its connection, which began after the message was stored. */
+    boolean isBeforeCleanSession() {
+        Instant connectedAt = client.progress().connectedAt();
+        return !client.entry().isStored() && connectedAt != null && storedAt().isBefore(connectedAt);
+    }
+
+    boolean isOwn() {
+        return client.id().equals(message.message().publisher());
     }
 
     /** Messages of QoS 0 are not kept for absent clients. */
@@ -57,14 +87,14 @@ record Match(Diagnosis.Known client, Found message, Backlog.Subscription subscri
 
     /** Whether the list of messages in flight is incomplete. */
     boolean mayBeInFlight() {
-        return client.inflight().size() >= ClientOperations.MAX_INFLIGHT
-                || client.inflight().stream().anyMatch(each -> each.topic() == null);
+        return client.progress().inflight().size() >= Progress.MAX_INFLIGHT;
     }
 
-    /** @param storedAt when the message, or a copy of it, was stored */
-    boolean isInFlight(Instant storedAt) {
-        String topic = message.message().topic().value();
-        return client.inflight().stream()
-                .anyMatch(each -> topic.equals(each.topic()) && storedAt.equals(each.storedAt()));
+    Optional<Progress.Sent> inFlight() {
+        return client.progress().inflight().stream()
+                .filter(each -> each.position() == message.position()
+                        && each.broker().equals(message.broker())
+                        && each.queue().equals(queue.value()))
+                .findFirst();
     }
 }

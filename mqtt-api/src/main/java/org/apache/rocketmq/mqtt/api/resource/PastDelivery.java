@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.resource.Evidence.Move;
 import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 record PastDelivery(Found message, Evidence evidence) {
 
     /** The position of the client in a light queue is behind the message. */
-    Explanation explain(Match match, String queue) {
-        Explanation omission = omission(match, queue);
+    Explanation explain(Match match) {
+        Explanation omission = omission(match);
         if (omission != null) {
             return omission;
         }
@@ -30,11 +31,26 @@ record PastDelivery(Found message, Evidence evidence) {
         if (start.isPresent() && start.get().isStartAfter(message)) {
             return startedLater(match, start.get());
         }
-        if (start.isEmpty() && isForgotten(evidence.changesSince())) {
+        StartPoint began = match.start();
+        if (began != null && began.at(message.broker()) > message.position()) {
+            return match.is(Verdict.UNKNOWN, "The present subscription began after the message was stored.");
+        }
+        // After a start on an earlier connection, another gateway may have forgotten a later one.
+        if ((start.isEmpty() || began == null) && isForgotten(evidence.changesSince())) {
             return match.is(
                     Verdict.UNKNOWN,
                     "The client has received everything since it subscribed, but may have subscribed after the message"
                             + " was stored. " + memory("subscriptions", evidence.changesSince()));
+        }
+        boolean isChanged = !match.isDirect()
+                && evidence.changedFilters().contains(match.subscription().filter());
+        if (match.isOwn() && isChanged) {
+            return match.is(
+                    Verdict.UNKNOWN,
+                    "The client published the message itself, and its subscription may have excluded these then.");
+        }
+        if (match.isOwn() && match.subscription().noLocal()) {
+            return match.is(Verdict.SKIPPED, Match.OWN);
         }
         if (isForgotten(evidence.omissionsSince())) {
             return match.is(
@@ -48,7 +64,9 @@ record PastDelivery(Found message, Evidence evidence) {
         }
         return match.is(
                 Verdict.DELIVERED,
-                match.isAtMostOnce() ? "The message was sent to the client." : "The client acknowledged the message.");
+                match.isAtMostOnce() || isChanged
+                        ? "The message was sent to the client."
+                        : "The client acknowledged the message.");
     }
 
     /** @param filter null for the session */
@@ -67,7 +85,8 @@ record PastDelivery(Found message, Evidence evidence) {
         return Instant.ofEpochMilli(message.storedAtMillis());
     }
 
-    private @Nullable Explanation omission(Match match, String queue) {
+    private @Nullable Explanation omission(Match match) {
+        String queue = match.queue().value();
         Move move = evidence.moves().get(queue);
         if (move != null && move.isSkipped()) {
             return match.is(
@@ -81,11 +100,15 @@ record PastDelivery(Found message, Evidence evidence) {
         return switch (why) {
             case EXPIRED -> match.is(Verdict.EXPIRED, "The message expired before it was sent.");
             case LARGER_THAN_ACCEPTED -> match.is(Verdict.SKIPPED, "The message is larger than the client accepts.");
-            case OWN ->
+            case OWN -> match.is(Verdict.SKIPPED, Match.OWN);
+            case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> atMostOnce(match);
+            case NOT_REPEATED ->
                 match.is(
-                        Verdict.SKIPPED,
-                        "The client published the message itself, and its subscription excludes these.");
-            case STORED_WHILE_AWAY -> match.isAtMostOnce() ? atMostOnce(match) : null;
+                        Verdict.UNKNOWN, "The client did not acknowledge the message, and it could not be sent again.");
+            case RETAINED_INSTEAD ->
+                match.is(
+                        Verdict.UNKNOWN,
+                        "The client was subscribing. It gets this message or a later one as the retained message.");
         };
     }
 

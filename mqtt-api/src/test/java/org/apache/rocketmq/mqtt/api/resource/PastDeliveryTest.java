@@ -43,7 +43,8 @@ final class PastDeliveryTest {
     }
 
     private static Evidence evidence(List<Change> changes, List<Connection> connections) {
-        return new Evidence(changes, Instant.EPOCH, connections, Instant.EPOCH, Map.of(), Map.of(), Instant.EPOCH);
+        return new Evidence(
+                changes, List.of(), Instant.EPOCH, connections, Instant.EPOCH, Map.of(), Map.of(), Instant.EPOCH);
     }
 
     private static Instant at(long second) {

@@ -6,7 +6,13 @@ public enum Omission {
     EXPIRED,
     /** The message has QoS 0, and was stored before the client connected again. */
     STORED_WHILE_AWAY,
+    /** The subscription had QoS 0, and the message was stored before the client connected again. */
+    AWAY_AT_QOS_0,
     LARGER_THAN_ACCEPTED,
+    /** The message was in flight, and could not be sent again. */
+    NOT_REPEATED,
+    /** A new subscription gets the retained message of the topic instead, which is this one or a later one. */
+    RETAINED_INSTEAD,
     /** The client published the message itself, and its subscription excludes these. */
     OWN
 }

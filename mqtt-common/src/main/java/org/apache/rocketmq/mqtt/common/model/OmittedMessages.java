@@ -2,14 +2,44 @@
 package org.apache.rocketmq.mqtt.common.model;
 
 /**
- * Messages of a light queue that a client does not get.
- *
- * @param first the first one of them
- * @param end log position behind the last one
+ * Messages of a light queue that a client does not get, from one log position to another. The event loop of the session
+ * extends the range after it has reported it; any thread may read it.
  */
-public record OmittedMessages(QueueName queue, String broker, StoredMessage first, long end, Omission why) {
+public final class OmittedMessages {
 
-    public static OmittedMessages single(QueueName queue, String broker, StoredMessage message, Omission why) {
-        return new OmittedMessages(queue, broker, message, message.commitLogOffset() + 1, why);
+    private final QueueName queue;
+    private final String broker;
+    private final long from;
+    private final Omission why;
+    private volatile long end;
+
+    /** @param end log position behind the last message */
+    public OmittedMessages(QueueName queue, String broker, long from, long end, Omission why) {
+        this.queue = queue;
+        this.broker = broker;
+        this.from = from;
+        this.end = end;
+        this.why = why;
+    }
+
+    public static OmittedMessages single(QueueName queue, String broker, long position, Omission why) {
+        return new OmittedMessages(queue, broker, position, position + 1, why);
+    }
+
+    public QueueName queue() {
+        return queue;
+    }
+
+    public Omission why() {
+        return why;
+    }
+
+    public boolean includes(String at, long position) {
+        return from <= position && position < end && broker.equals(at);
+    }
+
+    /** Adds the next message of the queue. */
+    public void extendTo(long position) {
+        end = position + 1;
     }
 }

@@ -11,7 +11,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -89,11 +91,31 @@ public interface ConnectedClients {
     /** Connections must have this user name, and an address in this network; null: any. */
     record Search(@Nullable String user, @Nullable String address) {}
 
-    /** @param inflight messages that were sent and not acknowledged, in no order */
-    record Details(Connection connection, List<Subscribed> subscriptions, List<Delivery> inflight) {}
+    /**
+     * The state of a session at one moment.
+     *
+     * @param inflight messages that were sent and not acknowledged, in no order
+     * @param sentAtMillis when they were sent, by packet id; without those that an earlier connection sent first
+     */
+    record Details(
+            Connection connection,
+            List<Subscribed> subscriptions,
+            List<Delivery> inflight,
+            Map<Integer, Long> sentAtMillis,
+            Map<QueueName, QueuePosition> positions) {
+
+        public Details(Connection connection, List<Subscribed> subscriptions, List<Delivery> inflight) {
+            this(connection, subscriptions, inflight, Map.of(), Map.of());
+        }
+    }
 
     /** @param behind waiting messages; -1 for a shared subscription, whose members have no messages of their own */
-    record Subscribed(TopicFilter filter, Qos qos, long behind) {}
+    record Subscribed(TopicFilter filter, Qos qos, long behind, SubscriptionOptions options) {
+
+        public Subscribed(TopicFilter filter, Qos qos, long behind) {
+            this(filter, qos, behind, SubscriptionOptions.NONE);
+        }
+    }
 
     /** How much a client published in the last minute, as an average. The bytes are those of topics and payloads. */
     record Publisher(ClientId client, double messagesPerSecond, double bytesPerSecond) {}

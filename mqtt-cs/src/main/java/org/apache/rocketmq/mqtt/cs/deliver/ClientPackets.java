@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -56,8 +57,14 @@ final class ClientPackets implements MessagePackets {
 
     @Override
     public void omitted(OmittedMessages messages) {
-        if (messages.first().attempts() == 0) { // else the client may have acknowledged an earlier copy
-            loop.tracer.omitted(client, messages);
+        loop.tracer.omitted(client, messages);
+    }
+
+    @Override
+    public void traceOmission(Message message, Omission why) {
+        if (loop.tracer.isActive()) {
+            String reason = why.name().toLowerCase(Locale.ROOT);
+            loop.tracer.add(TraceStep.of(Kind.NOT_SENT, client, message.topic().value(), null, reason));
         }
     }
 

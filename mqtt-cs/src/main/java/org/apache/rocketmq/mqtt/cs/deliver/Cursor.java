@@ -6,7 +6,6 @@ import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Omission;
-import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -45,7 +44,7 @@ final class Cursor extends MessageSource implements QueueProgress {
     /** Log position where the subscription starts; 0 as soon as a message behind it was seen. */
     private long startPosition;
 
-    private final EarlyDeliveries early = new EarlyDeliveries();
+    final EarlyDeliveries early = new EarlyDeliveries();
     /** Whether the next message was not read from the broker yet, so that its queue offset is not known. */
     private boolean isEarly;
 
@@ -55,6 +54,7 @@ final class Cursor extends MessageSource implements QueueProgress {
     private boolean delivering;
 
     private final RetriedCopies copies;
+    private @Nullable OmissionReporter omissions;
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
     private Duration retryDelay;
     private @Nullable Future<?> retry;
@@ -175,24 +175,15 @@ final class Cursor extends MessageSource implements QueueProgress {
             }
             startPosition = 0;
         }
-        if (subscription.isPrefetched(next.message()) || (!isEarly && early.contain(next))) {
+        if (!isEarly && early.contain(next)) {
             moveBehind(next);
             session.progressed(this);
             return false;
         }
         Qos qos = next.message().qos().min(subscription.granted); // [MQTT-3.8.4-6]
-        Omission omission = session.packets.omission(next.message(), qos, subscription.options);
+        Omission omission = subscription.omission(next, qos, broker());
         if (omission != null) {
-            session.packets.omitted(OmittedMessages.single(queue(), broker(), next, omission));
-            boolean unused = next.attempts() > 0 && copies.isAcknowledged(next); // the copy has been read
-            moveBehind(next);
-            session.progressed(this);
-            return false;
-        }
-        if (qos == Qos.AT_MOST_ONCE && subscription.mayBeOfAbsence(next, broker())) {
-            session.loop.meters.missedWhileAway.increment(); // may have been sent before: at most once
-            subscription.missed(next, broker());
-            moveBehind(next);
+            omit(next, omission);
             return false;
         }
         if (next.attempts() > 0 && isWithheld(next)) {
@@ -204,15 +195,26 @@ final class Cursor extends MessageSource implements QueueProgress {
         }
         moveBehind(next);
         lastMessageSize = next.message().weight();
-        RetainedDeduplicator deduplicator = subscription.deduplicator;
-        if (deduplicator != null && next.message().revision() > 0) {
-            deduplicator.deliveredLive(next.message());
-        }
+        subscription.deliveredLive(next.message());
         session.deliver(next, qos, this);
         if (isEarly) {
             session.loop.meters.early.increment();
         }
         return true;
+    }
+
+    private void omit(StoredMessage message, Omission why) {
+        if (why == Omission.STORED_WHILE_AWAY) {
+            subscription.missed(message, broker());
+        } else {
+            omissions = omissions == null ? new OmissionReporter(session.packets, this) : omissions;
+            omissions.report(message, why, isEarly);
+        }
+        boolean unused = message.attempts() > 0 && copies.isAcknowledged(message); // the copy has been read
+        moveBehind(message);
+        if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
+            session.progressed(this);
+        }
     }
 
     /** Whether a copy of the retry queue is not to be delivered now, or not at all. */
@@ -372,13 +374,8 @@ final class Cursor extends MessageSource implements QueueProgress {
         if (state != State.READING) {
             return;
         }
-        LOG.debug(
-                "queue={} broker={} offset={} read failed, retry in {} ms",
-                queue.name(),
-                broker(),
-                offset,
-                retryDelay.toMillis(),
-                fault);
+        long millis = retryDelay.toMillis();
+        LOG.debug("queue={} broker={} offset={} read failed, retry in {} ms", queue(), broker(), offset, millis, fault);
         session.loop.meters.readRetries.increment();
         retry = session.loop.schedule(retryDelay, () -> {
             if (state == State.READING) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.Arrays;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.jspecify.annotations.Nullable;
@@ -63,5 +65,13 @@ final class EarlyDeliveries {
             first++; // the broker has lost this one
         }
         return first < end && positions[first] == message.commitLogOffset();
+    }
+
+    /** The log positions of the taken messages from a log position on. */
+    List<Long> from(long position) {
+        return Arrays.stream(positions, first, end)
+                .filter(each -> each >= position)
+                .boxed()
+                .toList();
     }
 }

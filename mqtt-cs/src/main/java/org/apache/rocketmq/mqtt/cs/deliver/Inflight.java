@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -29,7 +31,7 @@ final class Inflight {
     /** Most bytes of messages that are kept in memory while they are in flight. One larger message is allowed. */
     private static final int MAX_BYTES_IN_MEMORY = 512 << 10;
 
-    private final IntObjectHashMap<Delivery> deliveries = new IntObjectHashMap<>(4);
+    private final IntObjectHashMap<Sent> deliveries = new IntObjectHashMap<>(4);
     private final IntObjectHashMap<Delivery> overdue = new IntObjectHashMap<>(1);
     private final IntObjectHashMap<Fingerprint> moved = new IntObjectHashMap<>(1);
 
@@ -38,6 +40,9 @@ final class Inflight {
     private final Gauge gauge;
     private int lastId;
     private long bytesInMemory;
+
+    /** @param atMillis 0 if an earlier connection sent the message first */
+    private record Sent(Delivery delivery, long atMillis) {}
 
     /** @param window most messages in flight, 1..65535 */
     Inflight(int window, Gauge gauge) {
@@ -56,18 +61,22 @@ final class Inflight {
     }
 
     /** Adds a message under an unused packet id [MQTT-2.3.1-1] [MQTT-2.3.1-4]. */
-    Delivery add(Qos qos, Source source) {
+    Delivery add(Qos qos, Source source, long nowMillis) {
         do {
             lastId = lastId == LAST_PACKET_ID ? 1 : lastId + 1;
         } while (deliveries.containsKey(lastId) || moved.containsKey(lastId));
         Delivery delivery = new Delivery(lastId, qos, false, source);
-        restore(delivery);
+        put(delivery, nowMillis);
         return delivery;
     }
 
     /** Adds a message that was in flight on the client's last connection. */
     void restore(Delivery delivery) {
-        deliveries.put(delivery.packetId(), delivery);
+        put(delivery, 0);
+    }
+
+    private void put(Delivery delivery, long sentAtMillis) {
+        deliveries.put(delivery.packetId(), new Sent(delivery, sentAtMillis));
         lastId = delivery.packetId();
         bytesInMemory += sizeInMemory(delivery);
         gauge.up();
@@ -83,7 +92,8 @@ final class Inflight {
 
     @Nullable
     Delivery get(int packetId) {
-        return deliveries.get(packetId);
+        Sent sent = deliveries.get(packetId);
+        return sent == null ? null : sent.delivery;
     }
 
     boolean hasMemoryFor(Message message) {
@@ -92,11 +102,11 @@ final class Inflight {
 
     /** @return false if no message has the packet id */
     boolean remove(int packetId) {
-        Delivery removed = deliveries.remove(packetId);
+        Sent removed = deliveries.remove(packetId);
         if (removed == null) {
             return false;
         }
-        bytesInMemory -= sizeInMemory(removed);
+        bytesInMemory -= sizeInMemory(removed.delivery);
         gauge.down();
         overdue.remove(packetId);
         return true;
@@ -104,22 +114,29 @@ final class Inflight {
 
     /** The client has sent PUBREC. @return false if no message has the packet id */
     boolean release(int packetId) {
-        Delivery delivery = deliveries.get(packetId);
-        if (delivery == null) {
+        Sent sent = deliveries.get(packetId);
+        if (sent == null) {
             return false;
         }
-        deliveries.put(packetId, delivery.release());
+        deliveries.put(packetId, new Sent(sent.delivery.release(), sent.atMillis));
         overdue.remove(packetId);
         return true;
     }
 
     List<Delivery> all() {
-        return List.copyOf(deliveries.values());
+        return deliveries.values().stream().map(Sent::delivery).toList();
+    }
+
+    Map<Integer, Long> sentAtMillis() {
+        return deliveries.values().stream()
+                .filter(sent -> sent.atMillis != 0)
+                .collect(Collectors.toMap(sent -> sent.delivery.packetId(), Sent::atMillis));
     }
 
     /** The messages in flight that are not overdue. */
     List<Delivery> snapshot() {
         return deliveries.values().stream()
+                .map(Sent::delivery)
                 .filter(delivery -> !overdue.containsKey(delivery.packetId()))
                 .toList();
     }
@@ -127,7 +144,7 @@ final class Inflight {
     /** Whether the client has sent no acknowledgement for the message since the caller got this object. */
     @SuppressWarnings("ReferenceEquality") // each acknowledgement replaces or removes the object
     boolean isUnchanged(Delivery delivery) {
-        return deliveries.get(delivery.packetId()) == delivery;
+        return get(delivery.packetId()) == delivery;
     }
 
     /** @return false if the message is overdue already, or too many are */

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -176,6 +177,8 @@ final class InflightResender {
         session.loop.meters.redelivered.increment();
         Object packet = session.packets.again(delivery, message, optionsFor(delivery, message));
         if (packet == null) {
+            session.packets.traceOmission(message, Omission.LARGER_THAN_ACCEPTED);
+            session.packets.notRepeated(delivery);
             session.inflight().remove(delivery.packetId());
             session.completed(delivery.packetId());
         } else {

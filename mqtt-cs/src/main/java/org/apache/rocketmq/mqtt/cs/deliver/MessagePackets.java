@@ -24,6 +24,16 @@ interface MessagePackets {
     /** Messages of a light queue are not delivered. */
     void omitted(OmittedMessages messages);
 
+    /** Tells running traces that a message is not delivered. */
+    default void traceOmission(Message message, Omission why) {}
+
+    /** A message leaves the in-flight window without an acknowledgement. */
+    default void notRepeated(Delivery delivery) {
+        if (delivery.source() instanceof Delivery.Queued queued) {
+            omitted(OmittedMessages.single(queued.queue(), queued.broker(), queued.place(), Omission.NOT_REPEATED));
+        }
+    }
+
     /** Whether a message has expired [MQTT5-3.3.2-5], which is counted. Most messages never expire and need no clock. */
     static boolean hasExpired(Message message, DeliveryMeters meters) {
         boolean hasExpired = message.properties().expiresAtMillis() != 0

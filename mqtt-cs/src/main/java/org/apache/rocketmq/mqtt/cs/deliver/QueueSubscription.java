@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -10,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -83,6 +86,26 @@ public final class QueueSubscription {
         return absence != null && absence.mayInclude(message, broker);
     }
 
+    /** Why a message is not delivered, which is counted; null if it is delivered. */
+    @Nullable
+    Omission omission(StoredMessage stored, Qos qos, String broker) {
+        if (isPrefetched(stored.message())) {
+            return Omission.RETAINED_INSTEAD;
+        }
+        Omission omission = session.packets.omission(stored.message(), qos, options);
+        if (omission != null || qos != Qos.AT_MOST_ONCE || !mayBeOfAbsence(stored, broker)) {
+            return omission;
+        }
+        session.loop.meters.missedWhileAway.increment(); // may have been sent before: at most once
+        return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
+    }
+
+    void deliveredLive(Message message) {
+        if (deduplicator != null && message.revision() > 0) {
+            deduplicator.deliveredLive(message);
+        }
+    }
+
     /** Messages of QoS 0 up to the end of the absence are not delivered, which is reported once for each broker. */
     void missed(StoredMessage first, String broker) {
         if (absence == null || missedAt.contains(broker)) {
@@ -93,8 +116,10 @@ public final class QueueSubscription {
         if (isKnown) {
             missedAt = Stream.concat(missedAt.stream(), Stream.of(broker)).toList();
         }
-        session.packets.omitted(new OmittedMessages(
-                queue, broker, first, isKnown ? end : first.commitLogOffset() + 1, Omission.STORED_WHILE_AWAY));
+        long position = first.commitLogOffset();
+        session.packets.traceOmission(first.message(), Omission.STORED_WHILE_AWAY);
+        session.packets.omitted(
+                new OmittedMessages(queue, broker, position, isKnown ? end : position + 1, Omission.STORED_WHILE_AWAY));
     }
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
@@ -140,7 +165,7 @@ public final class QueueSubscription {
     }
 
     /** Whether the client gets this live message, or a later one of its topic, as a retained message. */
-    boolean isPrefetched(Message live) {
+    private boolean isPrefetched(Message live) {
         return live.revision() > 0 && live.revision() <= prefetchedUpTo;
     }
 
@@ -198,6 +223,16 @@ public final class QueueSubscription {
     /** How many messages are in the queue behind the last one that was read. */
     public long backlog() {
         return cursors == null ? 0 : cursors.stream().mapToLong(Cursor::backlog).sum();
+    }
+
+    QueuePosition position() {
+        StartPoint next = from;
+        Map<String, List<Long>> early = new HashMap<>();
+        for (Cursor cursor : cursors == null ? List.<Cursor>of() : cursors) {
+            next = next.with(cursor.broker(), Math.max(from.at(cursor.broker()), cursor.sentUpTo()));
+            early.put(cursor.broker(), cursor.early.from(cursor.sentUpTo()));
+        }
+        return new QueuePosition(isResumed() ? null : from, next, early);
     }
 
     void close() {

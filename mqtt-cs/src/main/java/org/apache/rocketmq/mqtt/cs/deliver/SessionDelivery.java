@@ -142,6 +142,7 @@ public final class SessionDelivery {
     /** The broker has deleted a message in flight, so it cannot be sent again. */
     void expired(Delivery delivery) {
         loop.meters.expiredAtBroker.increment();
+        packets.notRepeated(delivery);
         inflight().remove(delivery.packetId());
         completed(delivery.packetId());
     }
@@ -376,7 +377,7 @@ public final class SessionDelivery {
 
     /** @return the packet id */
     private int addInflight(Qos qos, Delivery.Source source) {
-        Delivery delivery = inflight().add(qos, source);
+        Delivery delivery = inflight().add(qos, source, loop.scheduler.nowMillis());
         ackTimeouts.start();
         if (writer != null) {
             writer.add(new SessionChange.Sent(delivery));

@@ -20,6 +20,7 @@ final class SessionScheduler implements Runnable {
     private final ArrayDeque<SessionDelivery> ready = new ArrayDeque<>();
 
     private boolean scheduled; // or running
+    private long nowMillis;
 
     SessionScheduler(EventExecutor loop) {
         this.loop = loop;
@@ -34,8 +35,14 @@ final class SessionScheduler implements Runnable {
         }
     }
 
+    /** When the present run began. Deliveries use this time, so that they need not read the clock. */
+    long nowMillis() {
+        return nowMillis;
+    }
+
     @Override
     public void run() {
+        nowMillis = System.currentTimeMillis();
         int left = MESSAGES_PER_RUN;
         int sessions = ready.size(); // sessions added meanwhile wait for the next run
         while (left > 0 && sessions-- > 0) {

@@ -158,7 +158,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             group.done(this, message);
             return;
         }
-        Delivery delivery = session.inflight().add(qos, message.source());
+        Delivery delivery = session.inflight().add(qos, message.source(), session.loop.scheduler.nowMillis());
         session.ackTimeouts.start();
         int packetId = delivery.packetId();
         if (qos == Qos.AT_LEAST_ONCE) {

@@ -103,7 +103,9 @@ public final class LocalClients implements ConnectedClients {
                                 each.session().subscriptions.subscriptions.values().stream()
                                         .map(LocalClients::subscribed)
                                         .toList(),
-                                DeliveryReport.inflight(each.session().delivery)))
+                                DeliveryReport.inflight(each.session().delivery),
+                                DeliveryReport.sentAtMillis(each.session().delivery),
+                                DeliveryReport.positions(each.session().delivery)))
                 .thenApply(details -> details.stream().findFirst());
     }
 
@@ -111,7 +113,8 @@ public final class LocalClients implements ConnectedClients {
         return new Subscribed(
                 subscription.filter,
                 subscription.wanted.qos(),
-                subscription.delivery == null ? -1 : subscription.delivery.backlog());
+                subscription.delivery == null ? -1 : subscription.delivery.backlog(),
+                subscription.wanted.options());
     }
 
     private static Connection connection(Surveyed each) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -34,7 +36,7 @@ final class TraceTest {
     private static final TopicName TOPIC = new TopicName("a/1");
 
     private final List<TraceStep> steps = new ArrayList<>();
-    private final List<String> omissions = new ArrayList<>();
+    private final List<OmittedMessages> omissions = new ArrayList<>();
     private boolean isActive = true;
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway = gateway();
@@ -55,7 +57,7 @@ final class TraceTest {
             @Override
             public void omitted(ClientId client, OmittedMessages messages) {
                 assertThat(client).isEqualTo(C);
-                omissions.add(messages.first().message().payload().size() + " " + messages.why());
+                omissions.add(messages);
             }
         };
         return new TestGateway(fakes, ConnectSettings.builder());
@@ -101,7 +103,66 @@ final class TraceTest {
         gateway.store("a/1", "x".repeat(50), 1);
         gateway.store("a/1", "accepted", 1);
 
-        assertThat(omissions).containsExactly("3 OWN", "50 LARGER_THAN_ACCEPTED");
+        assertThat(omissions).extracting(OmittedMessages::why).containsExactly(Omission.LARGER_THAN_ACCEPTED);
+    }
+
+    @Test
+    void tracesOwnMessagesWithoutRememberingThem() {
+        resume().send(Bytes5.subscribe(1, "a/+", 1 | Bytes5.NO_LOCAL), Bytes5.publish("a/1", "own"));
+
+        assertThat(steps).contains(TraceStep.of(Kind.NOT_SENT, C, "a/1", null, "own"));
+        assertThat(omissions).isEmpty();
+    }
+
+    private TestClient resume() {
+        return resume(1_000);
+    }
+
+    private TestClient resume(int maxPacketSize) {
+        TestClient client = gateway.open();
+        client.send(Bytes5.resume("c", Bytes5.sessionExpiry(60), Bytes5.maximumPacketSize(maxPacketSize)));
+        return client;
+    }
+
+    private void subscribeAndLeave(int qos) {
+        TestClient client = resume();
+        client.send(Bytes5.subscribe(1, "a/+", qos));
+        client.drop();
+    }
+
+    @Test
+    void mergesConsecutiveOmissions() {
+        subscribeAndLeave(1);
+        for (int size : List.of(200, 200, 200, 1, 200)) {
+            gateway.store("a/1", "x".repeat(size), 1);
+        }
+        resume(100);
+
+        SharedQueue queue = fakes.store.queue(omissions.get(0).queue());
+        assertThat(omissions).hasSize(2);
+        assertThat(queue.fetch(0, 5).toCompletableFuture().join().messages())
+                .map(each -> omissions.get(0).includes(queue.broker(), each.commitLogOffset()))
+                .containsExactly(true, true, true, false, false);
+    }
+
+    @Test
+    void remembersThatTheSubscriptionHadQos0() {
+        subscribeAndLeave(0);
+        gateway.store("a/1", "one", 1);
+        gateway.store("a/1", "two", 0);
+        resume();
+
+        assertThat(omissions).extracting(OmittedMessages::why).containsExactly(Omission.AWAY_AT_QOS_0);
+    }
+
+    @Test
+    void remembersAMessageThatCannotBeSentAgain() {
+        subscribeAndLeave(1);
+        gateway.store("a/1", "x".repeat(200), 1);
+        resume().drop();
+        resume(100);
+
+        assertThat(omissions).extracting(OmittedMessages::why).containsExactly(Omission.NOT_REPEATED);
     }
 
     @Test

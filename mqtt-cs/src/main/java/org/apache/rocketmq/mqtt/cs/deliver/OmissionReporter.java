@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the messages that a {@link Cursor} does not deliver. Consecutive ones become one range, so that the backlog of
+ * one client does not displace what is remembered of others. Event loop only; ends with the cursor.
+ */
+final class OmissionReporter {
+
+    private final MessagePackets packets;
+    private final Cursor cursor;
+    private @Nullable OmittedMessages last;
+    private long reportedAtMillis;
+
+    OmissionReporter(MessagePackets packets, Cursor cursor) {
+        this.packets = packets;
+        this.cursor = cursor;
+    }
+
+    /** To be called before the cursor moves behind the message. An early message may have overtaken others. */
+    void report(StoredMessage message, Omission why, boolean isEarly) {
+        packets.traceOmission(message.message(), why);
+        if (why == Omission.OWN) {
+            return; // follows from the publisher and the options of the subscription
+        }
+        if (last != null && !isEarly && last.why() == why && continues(last, message)) {
+            last.extendTo(message.commitLogOffset());
+            return;
+        }
+        last = OmittedMessages.single(cursor.queue(), cursor.broker(), message.commitLogOffset(), why);
+        reportedAtMillis = System.currentTimeMillis();
+        packets.omitted(last);
+    }
+
+    /** A range takes no message that is newer than its report, because the report may be forgotten by then. */
+    private boolean continues(OmittedMessages range, StoredMessage message) {
+        return message.storedAtMillis() <= reportedAtMillis && range.includes(cursor.broker(), cursor.sentUpTo() - 1);
+    }
+}
