@@ -51,7 +51,8 @@ export function inflightTable(page) {
     columns: [
       { label: t('topic'), cell: topicLink },
       { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
-      { label: t('message.storedAt'), cell: ({ storedAt }) => moment(storedAt) },
+      { label: t('message.storedAt'), kind: 'wide', cell: ({ storedAt }) => moment(storedAt) },
+      { label: t('inflight.since'), cell: ({ sentAt }) => (sentAt ? moment(sentAt) : t('inflight.earlier')) },
       { label: t('state'), kind: 'wide', cell: ({ state }) => word('inflightState', state) },
       { label: t('message.size'), kind: 'wide number', cell: ({ payloadBytes }) => (payloadBytes === undefined ? nothing : size(payloadBytes)) },
     ],

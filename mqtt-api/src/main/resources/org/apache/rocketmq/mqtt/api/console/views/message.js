@@ -26,10 +26,11 @@ export const message = {
   `,
 };
 
-function deliveryVerdict({ problem, verdict: result, text, client, filter }) {
+function deliveryVerdict({ problem, verdict: result, text, client, filter, sentAt }) {
   if (problem) return problemBox(problem);
   const severity = SEVERITY[result] ?? 'error';
-  const evidence = html`<a href=${link('client', { id: client })}>${visible(client)}</a> ${filter ? visible(filter) : nothing} – ${text}`;
+  const since = sentAt ? html`<br />${t('inflight.since')} ${moment(sentAt)}` : nothing;
+  const evidence = html`<a href=${link('client', { id: client })}>${visible(client)}</a> ${filter ? visible(filter) : nothing} – ${text}${since}`;
   return verdict([{ severity, text: word('delivery', result), advice: evidence }]);
 }
 
