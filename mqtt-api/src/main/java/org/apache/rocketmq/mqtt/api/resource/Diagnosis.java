@@ -33,7 +33,7 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
             "The message was sent. The client has too many retries or dead letters since to tell whether it is one.";
     private static final String NO_POSITION = "The position of the client in the queue of the message is not known.";
 
-    /** A client that is connected or has a stored session. Evidence is read after its progress, so that it covers it. */
+    /** A client that is connected or has a stored session. Its progress must be read before the evidence. */
     record Known(ClientDirectory.Entry entry, Progress progress) {
 
         ClientId id() {

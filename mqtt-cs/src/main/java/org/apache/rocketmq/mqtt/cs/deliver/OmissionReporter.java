@@ -7,8 +7,8 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the messages that a {@link Cursor} does not deliver. Consecutive ones become one range, so that the backlog of
- * one client does not displace what is remembered of others. Event loop only; ends with the cursor.
+ * Reports the messages that a {@link Cursor} does not deliver. Consecutive ones become one range, so that the backlog
+ * of one client does not displace what is remembered of others. Event loop only; ends with the cursor.
  */
 final class OmissionReporter {
 
