@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
@@ -255,6 +256,16 @@ final class EventPublisherTest {
                 duties);
     }
 
+    /** The first sender does not read the events that were stored before it saved its start point. */
+    private boolean hasWebhookStarted() {
+        Bookmarks bookmarks = ONE.server.eventStores().bookmarks();
+        return !bookmarks
+                .load("feed/from/webhook/" + topic)
+                .toCompletableFuture()
+                .join()
+                .isEmpty();
+    }
+
     private static List<String> idsSince(int request, Receiver receiver) {
         List<Receiver.Received> all = receiver.received();
         return all.subList(request, all.size()).stream()
@@ -270,6 +281,7 @@ final class EventPublisherTest {
     void sendsTheEventsThatAnotherGatewayCouldNotSend() throws Exception {
         try (Receiver receiver = new Receiver()) {
             try (EventPublisher publisher = sender(ONE, receiver)) {
+                await().atMost(60, SECONDS).until(this::hasWebhookStarted);
                 publisher.add(Events.connected(client, 1));
                 await().atMost(60, SECONDS).until(() -> receiver.received().size() == 1);
                 receiver.answerWith(503, 503, 503, 503, 503, 503, 503, 503);
