@@ -24,7 +24,6 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
@@ -249,6 +248,10 @@ final class EventPublisherTest {
     private EventPublisher sender(Gateway gateway, Receiver receiver) {
         SingleNode duties = new SingleNode(gateway.name);
         duties.ready();
+        return sender(gateway, receiver, duties);
+    }
+
+    private EventPublisher sender(Gateway gateway, Receiver receiver, Duties duties) {
         return publisher(
                 gateway,
                 new EventPublisher.Settings(topic, false, Optional.of(new WebhookSettings(receiver.url(), "", false))),
@@ -256,14 +259,22 @@ final class EventPublisherTest {
                 duties);
     }
 
-    /** The first sender does not read the events that were stored before it saved its start point. */
-    private boolean hasWebhookStarted() {
-        Bookmarks bookmarks = ONE.server.eventStores().bookmarks();
-        return !bookmarks
-                .load("feed/from/webhook/" + topic)
-                .toCompletableFuture()
-                .join()
-                .isEmpty();
+    @Test
+    void sendsEventsThatWereStoredBeforeTheFirstSenderBegan() throws Exception {
+        SingleNode duties = new SingleNode(ONE.name);
+        try (Receiver receiver = new Receiver();
+                EventPublisher publisher = sender(ONE, receiver, duties)) {
+            publisher.add(Events.connected(client, 1));
+            await().atMost(30, SECONDS)
+                    .ignoreExceptions()
+                    .until(() -> found(client).size() == 1);
+            assertThat(receiver.received()).isEmpty();
+
+            duties.ready();
+
+            await().atMost(60, SECONDS)
+                    .untilAsserted(() -> assertThat(idsSince(0, receiver)).containsExactly("7-1"));
+        }
     }
 
     private static List<String> idsSince(int request, Receiver receiver) {
@@ -281,7 +292,6 @@ final class EventPublisherTest {
     void sendsTheEventsThatAnotherGatewayCouldNotSend() throws Exception {
         try (Receiver receiver = new Receiver()) {
             try (EventPublisher publisher = sender(ONE, receiver)) {
-                await().atMost(60, SECONDS).until(this::hasWebhookStarted);
                 publisher.add(Events.connected(client, 1));
                 await().atMost(60, SECONDS).until(() -> receiver.received().size() == 1);
                 receiver.answerWith(503, 503, 503, 503, 503, 503, 503, 503);

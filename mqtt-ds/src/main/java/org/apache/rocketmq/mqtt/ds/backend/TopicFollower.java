@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads one topic for a handler, on one node at a time. Each message is handled at least once, those of a queue in order.
- * Starts with the messages that are stored after the first begin, and continues there after every interruption. The
- * scheduler's thread owns the state; begin and end hand over.
+ * Starts with the messages that are stored after its first node has started, and continues after every interruption.
+ * The scheduler's thread owns the state; begin and end hand over.
  */
 public final class TopicFollower implements Duty {
 
@@ -43,6 +44,7 @@ public final class TopicFollower implements Duty {
     private final Executor owner;
     private final BackendMessageHandler handler;
     private final BackendContext.PullTerms pullTerms;
+    private final StartPoint marksAtStart;
     private @Nullable Run run; // null unless the duty is assigned to this node
 
     /** @param handler its name is also that of the duty, and of the stored position */
@@ -61,6 +63,7 @@ public final class TopicFollower implements Duty {
         this.scheduler = scheduler;
         this.owner = task -> scheduler.after(0, task);
         this.handler = handler;
+        this.marksAtStart = cluster.commitLogs().knownMarks();
         this.pullTerms = new BackendContext.PullTerms(
                 PULL_HOLD_MILLIS,
                 meters.counter("mqtt_pulls", "kind", handler.name()),
@@ -90,6 +93,13 @@ public final class TopicFollower implements Duty {
                     return ending == null ? CompletableFuture.completedStage(null) : ending.end();
                 },
                 owner);
+    }
+
+    /** This node stores messages before it gets the duty. The present marks count only for brokers that were unknown. */
+    private StartPoint firstStartPoint(StartPoint now) {
+        Map<String, Long> marks = new HashMap<>(now.marks());
+        marks.putAll(marksAtStart.marks());
+        return new StartPoint(marks);
     }
 
     /** One assignment of the duty to this node. */
@@ -126,7 +136,8 @@ public final class TopicFollower implements Duty {
             }
             cluster.commitLogs()
                     .refreshAll()
-                    .thenCompose(now -> new AgreedStartPoints(bookmarks).agree(handler.name(), topic, now))
+                    .thenCompose(
+                            now -> new AgreedStartPoints(bookmarks).agree(handler.name(), topic, firstStartPoint(now)))
                     .thenCombineAsync(bookmarks.load(ShardCheckpoints.PREFIX), this::read, owner)
                     .exceptionally(fault -> {
                         LOG.warn("duty={} topic={} is not read yet: {}", duty(), topic, fault.toString());
