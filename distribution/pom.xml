@@ -227,6 +227,8 @@
             </goals>
             <configuration>
               <groups>packaged</groups>
+              <!-- Archives of classes are written with the lowest priority, which fails while another test starts servers. -->
+              <forkCount>1</forkCount>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
               <reportNameSuffix>packaged</reportNameSuffix>
             </configuration>
