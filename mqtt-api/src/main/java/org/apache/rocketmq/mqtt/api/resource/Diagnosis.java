@@ -118,7 +118,7 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
         if (match.hasExpired()) {
             return match.is(Verdict.EXPIRED, "The message expired before it was sent.");
         }
-        if (match.isOwn() && match.subscription().noLocal()) {
+        if (match.isExcludedByNoLocal()) {
             return match.is(Verdict.SKIPPED, Match.OWN);
         }
         Instant awaySince = Client.of(match.client().entry(), null).disconnectedAt();

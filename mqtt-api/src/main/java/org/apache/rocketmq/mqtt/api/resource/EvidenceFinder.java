@@ -87,9 +87,10 @@ final class EvidenceFinder {
                 .find(client, question.broker, question.position)
                 .forEach((queue, move) ->
                         moves.put(queue.value(), new Move(Instant.ofEpochMilli(move.atMillis()), move.isSkipped())));
+        List<SubscriptionHistory.Change> ofClient = changes.of(client);
         return new Evidence(
-                changes(changes, client, question),
-                changedFilters(changes, client, question.storedAtMillis),
+                changes(ofClient, question),
+                changedFilters(ofClient, question.storedAtMillis),
                 Instant.ofEpochMilli(changes.sinceMillis()),
                 connections(client, question.storedAtMillis),
                 Instant.ofEpochMilli(history.events().sinceMillis()),
@@ -99,9 +100,9 @@ final class EvidenceFinder {
                         Math.max(omissions.sinceMillis(), history.moves().sinceMillis())));
     }
 
-    private static List<Change> changes(SubscriptionHistory changes, ClientId client, Question question) {
+    private static List<Change> changes(List<SubscriptionHistory.Change> changes, Question question) {
         TopicName topic = new TopicName(question.topic);
-        return changes.of(client).stream()
+        return changes.stream()
                 .filter(each -> !each.isOfOptions())
                 .filter(each -> each.filter() == null || each.filter().matches(topic))
                 .map(each -> new Change(
@@ -111,8 +112,8 @@ final class EvidenceFinder {
                 .toList();
     }
 
-    private static List<String> changedFilters(SubscriptionHistory changes, ClientId client, long sinceMillis) {
-        return changes.of(client).stream()
+    private static List<String> changedFilters(List<SubscriptionHistory.Change> changes, long sinceMillis) {
+        return changes.stream()
                 .filter(each -> each.isOfOptions() && each.atMillis() >= sinceMillis)
                 .map(each -> Objects.requireNonNull(each.filter()).value())
                 .distinct()

@@ -68,6 +68,10 @@ record Match(
         return !client.entry().isStored() && connectedAt != null && storedAt().isBefore(connectedAt);
     }
 
+    boolean isExcludedByNoLocal() {
+        return isOwn() && subscription.noLocal();
+    }
+
     boolean isOwn() {
         return client.id().equals(message.message().publisher());
     }

@@ -49,7 +49,7 @@ record PastDelivery(Found message, Evidence evidence) {
                     Verdict.UNKNOWN,
                     "The client published the message itself, and its subscription may have excluded these then.");
         }
-        if (match.isOwn() && match.subscription().noLocal()) {
+        if (match.isExcludedByNoLocal()) {
             return match.is(Verdict.SKIPPED, Match.OWN);
         }
         if (isForgotten(evidence.omissionsSince())) {

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -104,17 +103,11 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
 
     @Override
     public CompletionStage<List<Entry>> latest(QueueName queue, int most) {
-        CompletionStage<List<Entry>> all = CompletableFuture.completedStage(List.of());
-        for (Broker broker : cluster.possible()) {
-            all = all.thenCombine(
-                    latest(QueueAddress.ofLightQueue(broker, queue.value()), most),
-                    (one, other) -> Stream.concat(one.stream(), other.entries().stream())
-                            .sorted(Comparator.comparingLong(Entry::storedAtMillis)
-                                    .reversed())
-                            .limit(most)
-                            .toList());
-        }
-        return all;
+        return since(queue, Long.MIN_VALUE, most)
+                .thenApply(recent -> recent.entries().stream()
+                        .sorted(Comparator.comparingLong(Entry::storedAtMillis).reversed())
+                        .limit(most)
+                        .toList());
     }
 
     @Override
