@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
@@ -10,18 +11,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
@@ -148,6 +152,55 @@ final class SeveralBrokersTest {
         await().atMost(20, SECONDS)
                 .untilAsserted(() -> assertThat(all.payloads()).contains("behind", "elsewhere"));
         assertThat(all.payloads()).containsOnlyOnce("once").containsOnlyOnce("behind");
+    }
+
+    @Test
+    void tellsOperatorsThatABrokerIsDownUntilItIsRemoved() throws Exception {
+        EmbeddedProcess staying = open.add(new EmbeddedProcess(folder.resolve("a")));
+        staying.start();
+        EmbeddedProcess dying = open.add(staying.joined(folder.resolve("b"), "broker-b"));
+        dying.start();
+        DataServer server = server(staying);
+        TopicFilter filter = new TopicFilter("t/#");
+        routes.add(filter);
+        StartPoint from = get(server.queues().startPoint(filter));
+        await().atMost(30, SECONDS).until(() -> {
+            publishOnEach(server, "warm");
+            return brokersOf(from, filter, server).size() == 2;
+        });
+        String atDying = topicAt("broker-b", filter, from, server);
+        awaitStoredAtB(server, atDying, open.add(Subscriber.resuming(filter, from, server)));
+        get(appendOnce(server, atDying, "once", "key"));
+        String id = server.archive().idOf(new TopicName(atDying), "key");
+        await().atMost(20, SECONDS).until(() -> get(server.archive().find(id)).isPresent());
+        QueueName queue = server.queues().queueOf(filter);
+
+        dying.kill();
+        assertNamesBrokerB(server.archive().find(id));
+        await("the name server has noticed it")
+                .atMost(60, SECONDS)
+                .until(() -> server.brokers().size() == 1);
+        assertNamesBrokerB(server.archive().find(id));
+        assertNamesBrokerB(server.archive().lastRetained(new TopicName(atDying)));
+        assertNamesBrokerB(server.inspector().startAt(queue, Long.MAX_VALUE));
+        Waiting counted = get(server.inspector().waitingAtLeast(queue, from));
+        assertThat(counted.messages()).isPositive();
+        assertThat(counted.isComplete()).isFalse();
+
+        assertThat(server.forgetBroker("broker-b")).isTrue();
+        assertThat(get(server.archive().find(id))).isEmpty();
+        assertThat(get(server.inspector().waiting(queue, from)).isComplete()).isTrue();
+    }
+
+    private static <T> T get(CompletionStage<T> result) throws Exception {
+        return result.toCompletableFuture().get(20, SECONDS);
+    }
+
+    private static void assertNamesBrokerB(CompletionStage<?> answer) {
+        assertThatThrownBy(() -> get(answer))
+                .cause()
+                .hasMessageStartingWith("broker broker-b does not answer")
+                .hasMessageNotContaining("Exception");
     }
 
     private static void awaitStoredAtB(DataServer server, String topic, Subscriber subscriber) {

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -56,6 +57,17 @@ final class StoredQueuesTest {
         assertThat(get(stored.since(queue, last.storedAtMillis() + 1, 2)).isComplete())
                 .isTrue();
         assertThat(get(stored.count(queue, last.broker(), 0, last.position()))).isEqualTo(2);
+    }
+
+    @Test
+    void aTimeAfterAllMessagesIsBehindThoseOfOtherGatewaysToo() throws Exception {
+        StoredQueues elsewhere = gateways.start("two").server.inspector();
+        buryThree(1);
+
+        for (long millis : List.of(Long.MAX_VALUE, System.currentTimeMillis() + 60_000)) {
+            StartPoint end = get(elsewhere.startAt(queue, millis));
+            assertThat(get(stored.waiting(queue, end)).messages()).isZero();
+        }
     }
 
     @Test

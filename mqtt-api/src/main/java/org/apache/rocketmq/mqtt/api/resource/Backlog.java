@@ -31,62 +31,47 @@ record Backlog(LightQueues queues, StoredQueues stored) {
             @Nullable Long behind,
             @Nullable Instant oldestAt) {}
 
-    /** @param isComplete whether each queue of the client was counted */
+    /** @param isComplete whether each queue of the client was counted at each broker */
     record Counted(List<Subscription> subscriptions, long behind, boolean isComplete) {}
 
     /** Never fails. */
     CompletionStage<Counted> count(ClientId client, SessionState session) {
         List<TopicFilter> filters =
                 session.subscriptions().keySet().stream().sorted().toList();
-        List<CompletableFuture<@Nullable Waiting>> counts = new ArrayList<>();
+        List<CompletableFuture<Waiting>> counts = new ArrayList<>();
         for (TopicFilter filter : filters) {
-            boolean isCounted = !filter.isShared() && counts.size() < MAX_COUNTED;
             counts.add(
-                    isCounted
-                            ? count(queues.queueOf(filter), session.positions())
-                            : CompletableFuture.completedFuture(null));
+                    filter.isShared() || counts.size() >= MAX_COUNTED
+                            ? CompletableFuture.completedFuture(filter.isShared() ? Waiting.NONE : Waiting.UNKNOWN)
+                            : count(queues.queueOf(filter), session.positions()));
         }
-        CompletableFuture<@Nullable Waiting> direct = count(queues.peerQueueOf(client), session.positions());
-        CompletableFuture<@Nullable Waiting> retries = count(queues.retryQueueOf(client), session.positions());
-        List<CompletableFuture<@Nullable Waiting>> all = new ArrayList<>(counts);
-        all.add(direct);
-        all.add(retries);
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).thenApply(done -> {
+        counts.add(count(queues.peerQueueOf(client), session.positions()));
+        counts.add(count(queues.retryQueueOf(client), session.positions()));
+        return CompletableFuture.allOf(counts.toArray(CompletableFuture[]::new)).thenApply(done -> {
             List<Subscription> subscriptions = new ArrayList<>();
-            boolean isComplete = direct.join() != null && retries.join() != null;
             for (int i = 0; i < filters.size(); i++) {
-                Waiting waiting = counts.get(i).join();
-                isComplete &= waiting != null || filters.get(i).isShared();
-                subscriptions.add(subscription(filters.get(i), session, waiting));
+                subscriptions.add(
+                        subscription(filters.get(i), session, counts.get(i).join()));
             }
-            return new Counted(subscriptions, sum(all), isComplete);
+            Waiting all = counts.stream().map(CompletableFuture::join).reduce(Waiting.NONE, Waiting::plus);
+            return new Counted(subscriptions, all.messages(), all.isComplete());
         });
     }
 
-    private static long sum(List<CompletableFuture<@Nullable Waiting>> counts) {
-        long sum = 0;
-        for (CompletableFuture<@Nullable Waiting> each : counts) {
-            Waiting waiting = each.join();
-            sum += waiting == null ? 0 : waiting.messages();
-        }
-        return sum;
-    }
-
-    private static Subscription subscription(TopicFilter filter, SessionState session, @Nullable Waiting waiting) {
+    private static Subscription subscription(TopicFilter filter, SessionState session, Waiting waiting) {
+        boolean isKnown = !filter.isShared() && (waiting.isComplete() || waiting.messages() > 0);
         return new Subscription(
                 filter.value(),
                 session.subscriptions().getOrDefault(filter, Qos.AT_MOST_ONCE).level(),
-                waiting == null ? null : waiting.messages(),
-                waiting == null || waiting.oldestAtMillis() == 0
-                        ? null
-                        : Instant.ofEpochMilli(waiting.oldestAtMillis()));
+                isKnown ? waiting.messages() : null,
+                waiting.oldestAtMillis() == 0 ? null : Instant.ofEpochMilli(waiting.oldestAtMillis()));
     }
 
     /** A session has no position in a queue from which it never got a message, such as its retry queue. */
-    private CompletableFuture<@Nullable Waiting> count(QueueName queue, Map<QueueName, StartPoint> positions) {
+    private CompletableFuture<Waiting> count(QueueName queue, Map<QueueName, StartPoint> positions) {
         StartPoint from = positions.get(queue);
         return from == null
                 ? CompletableFuture.completedFuture(Waiting.NONE)
-                : stored.waiting(queue, from).toCompletableFuture().exceptionally(fault -> null);
+                : stored.waitingAtLeast(queue, from).toCompletableFuture();
     }
 }

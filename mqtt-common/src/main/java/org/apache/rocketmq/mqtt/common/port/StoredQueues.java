@@ -16,6 +16,11 @@ public interface StoredQueues {
     /** The messages of a queue from a position on. Fails with category RETRY if a broker does not answer. */
     CompletionStage<Waiting> waiting(QueueName queue, StartPoint from);
 
+    /** Like {@link #waiting}, but leaves out the brokers that do not answer. Never fails. */
+    default CompletionStage<Waiting> waitingAtLeast(QueueName queue, StartPoint from) {
+        return waiting(queue, from).exceptionally(fault -> Waiting.UNKNOWN);
+    }
+
     /** Counts the messages of a queue at one broker from a log position to another, which is not included. */
     default CompletionStage<Long> count(QueueName queue, String broker, long from, long end) {
         return waiting(queue, StartPoint.EARLIEST.with(broker, from))
@@ -24,7 +29,10 @@ public interface StoredQueues {
                         (all, later) -> Math.max(0, all.messages() - later.messages()));
     }
 
-    /** The position of the first message that was stored at or after a time, by the clocks of the brokers. */
+    /**
+     * The position of the first message that was stored at or after a time, by the clocks of the brokers. Without such a
+     * message, it is the present end of the log. Fails with category RETRY if a broker does not answer.
+     */
     CompletionStage<StartPoint> startAt(QueueName queue, long millis);
 
     /** The latest messages of a queue, the newest first. Fails with category RETRY if a broker does not answer. */
@@ -79,16 +87,22 @@ public interface StoredQueues {
      * Messages that wait in a queue.
      *
      * @param oldestAtMillis when the oldest was stored, by the clock of its broker; 0 if there is none
+     * @param isComplete false if the messages of a broker are not counted
      */
-    record Waiting(long messages, long oldestAtMillis) {
+    record Waiting(long messages, long oldestAtMillis, boolean isComplete) {
 
         public static final Waiting NONE = new Waiting(0, 0);
+        public static final Waiting UNKNOWN = new Waiting(0, 0, false);
+
+        public Waiting(long messages, long oldestAtMillis) {
+            this(messages, oldestAtMillis, true);
+        }
 
         public Waiting plus(Waiting other) {
             long oldest = oldestAtMillis == 0 || other.oldestAtMillis == 0
                     ? oldestAtMillis + other.oldestAtMillis
                     : Math.min(oldestAtMillis, other.oldestAtMillis);
-            return new Waiting(messages + other.messages, oldest);
+            return new Waiting(messages + other.messages, oldest, isComplete && other.isComplete);
         }
     }
 }

@@ -154,6 +154,11 @@ public final class Broker {
         return isLeftOut() && !isForgotten;
     }
 
+    /** Whether the broker is listed, or is down and was not removed. */
+    boolean isExpected() {
+        return isListed() || isAway() || (isMissing() && !isForgotten);
+    }
+
     /** An operator removed the broker for good, unless the name server lists it again. */
     void forget() {
         isForgotten = true;

@@ -225,6 +225,11 @@ public final class Cluster implements AutoCloseable {
         return possible;
     }
 
+    /** The brokers without which an answer to an operator is not complete, including those that are down. */
+    public Collection<Broker> expected() {
+        return brokers.all().stream().filter(Broker::isExpected).toList();
+    }
+
     /** A broker by its name, even if it is down; null if the name server never listed it since the gateway started. */
     public @Nullable Broker broker(String name) {
         return brokers.find(name);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.inspect;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
@@ -44,23 +43,23 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
         String topic = id.substring(0, dot);
         String key = id.substring(dot + 1);
         CompletionStage<Optional<Found>> found = CompletableFuture.completedStage(Optional.empty());
-        for (CompletionStage<Optional<Found>> at : findAtEach(topic, key)) {
-            found = either(found, at);
+        for (Broker broker : cluster.expected()) {
+            found = either(found, BrokerQuestion.ask(broker, () -> findAt(broker, topic, key)));
         }
         return found;
     }
 
-    private List<CompletionStage<Optional<Found>>> findAtEach(String topic, String key) {
-        List<CompletionStage<Optional<Found>>> results = new ArrayList<>();
-        for (Broker broker : cluster.brokers()) {
-            results.add(cluster.calls()
-                    .keys()
-                    .find(broker, topic, key)
-                    .thenCompose(position -> position.isEmpty()
-                            ? CompletableFuture.completedStage(Optional.empty())
-                            : read(broker, position.get())));
+    private CompletionStage<Optional<Found>> findAt(Broker broker, String topic, String key) {
+        KeyIndex index = cluster.calls().keys();
+        if (!broker.hasMaster()) { // the master may have a message that its slave lacks
+            return index.findAtSlave(broker, topic, key)
+                    .thenCompose(position ->
+                            read(broker, position.orElseThrow(() -> BrokerQuestion.noAnswer(broker, null))));
         }
-        return results;
+        return index.find(broker, topic, key)
+                .thenCompose(position -> position.isEmpty()
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : read(broker, position.get()));
     }
 
     /** A broker that has the message outweighs the failures of others. */

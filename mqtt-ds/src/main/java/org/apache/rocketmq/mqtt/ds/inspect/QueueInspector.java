@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -31,14 +32,25 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
 
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
-        List<CompletionStage<Waiting>> parts = cluster.possible().stream()
-                .map(broker -> waiting(QueueAddress.ofLightQueue(broker, queue.value()), from.at(broker.name())))
-                .toList();
+        return sum(broker -> waiting(broker, queue, from));
+    }
+
+    @Override
+    public CompletionStage<Waiting> waitingAtLeast(QueueName queue, StartPoint from) {
+        return sum(broker -> waiting(broker, queue, from).exceptionally(fault -> Waiting.UNKNOWN));
+    }
+
+    private CompletionStage<Waiting> sum(Function<Broker, CompletionStage<Waiting>> part) {
         CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
-        for (CompletionStage<Waiting> part : parts) {
-            all = all.thenCombine(part, Waiting::plus);
+        for (Broker broker : cluster.expected()) {
+            all = all.thenCombine(part.apply(broker), Waiting::plus);
         }
         return all;
+    }
+
+    private CompletionStage<Waiting> waiting(Broker broker, QueueName queue, StartPoint from) {
+        return BrokerQuestion.ask(
+                broker, () -> waiting(QueueAddress.ofLightQueue(broker, queue.value()), from.at(broker.name())));
     }
 
     private CompletionStage<Waiting> waiting(QueueAddress queue, long position) {
@@ -52,13 +64,15 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
 
     @Override
     public CompletionStage<Long> count(QueueName queue, String broker, long from, long end) {
-        return cluster.possible().stream()
-                .filter(each -> each.name().equals(broker))
-                .findFirst()
-                .map(each -> QueueAddress.ofLightQueue(each, queue.value()))
-                .map(address -> offsetOf(address, from)
-                        .thenCombine(offsetOf(address, end), (first, last) -> Math.max(0, last - first)))
-                .orElseGet(() -> CompletableFuture.completedStage(0L));
+        Broker known = cluster.broker(broker);
+        if (known == null) {
+            return CompletableFuture.completedStage(0L);
+        }
+        QueueAddress address = QueueAddress.ofLightQueue(known, queue.value());
+        return BrokerQuestion.ask(
+                known,
+                () -> offsetOf(address, from)
+                        .thenCombine(offsetOf(address, end), (first, last) -> Math.max(0, last - first)));
     }
 
     private CompletionStage<Long> offsetOf(QueueAddress queue, long position) {
@@ -76,29 +90,48 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     @Override
     public CompletionStage<StartPoint> startAt(QueueName queue, long millis) {
         CompletionStage<StartPoint> all = CompletableFuture.completedStage(StartPoint.EARLIEST);
-        for (Broker broker : cluster.brokers()) {
+        for (Broker broker : cluster.expected()) {
+            QueueAddress address = QueueAddress.ofLightQueue(broker, queue.value());
             all = all.thenCombine(
-                    positionAt(QueueAddress.ofLightQueue(broker, queue.value()), millis),
+                    BrokerQuestion.ask(
+                            broker, () -> logEnd(broker).thenCompose(logEnd -> positionAt(address, millis, logEnd))),
                     (start, position) -> start.with(broker.name(), position));
         }
         return all;
     }
 
-    /** Without such a message, the end of the commit log. */
-    private CompletionStage<Long> positionAt(QueueAddress queue, long millis) {
+    /** Asks the master, since the known mark may be before messages that other gateways have stored. */
+    private CompletionStage<Long> logEnd(Broker broker) {
+        if (!broker.hasMaster() && broker.isKnown()) {
+            return CompletableFuture.completedStage(broker.mark());
+        }
+        long askedAtNanos = System.nanoTime();
+        return cluster.commitLogs().refresh(broker).thenApply(done -> {
+            long end = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
+            if (end == StartPoint.UNKNOWN) {
+                throw BrokerQuestion.noAnswer(broker, null);
+            }
+            return end;
+        });
+    }
+
+    /** @param logEnd the result if there is no such message. It is from before the search, so it skips no new one */
+    private CompletionStage<Long> positionAt(QueueAddress queue, long millis, long logEnd) {
+        if (millis == Long.MAX_VALUE) {
+            return CompletableFuture.completedStage(logEnd);
+        }
         BrokerCalls calls = cluster.calls();
-        Broker broker = queue.broker();
         return calls.maxOffsetIfExists(queue)
                 .thenCompose(end -> end.orElse(0L) == 0
-                        ? CompletableFuture.completedStage(broker.mark())
+                        ? CompletableFuture.completedStage(logEnd)
                         : calls.offsetByTime(queue, millis)
                                 .thenCompose(offset -> calls.pull(queue, PullFilter.ALL, offset, 2, 0))
                                 .thenApply(pulled -> pulled.messages().stream()
                                         .filter(message ->
                                                 message.getStoreTimestamp() >= millis) // may begin one too early
                                         .findFirst()
-                                        .map(message -> broker.positionOf(message.getCommitLogOffset()))
-                                        .orElse(broker.mark())));
+                                        .map(message -> queue.broker().positionOf(message.getCommitLogOffset()))
+                                        .orElse(logEnd)));
     }
 
     @Override
@@ -113,9 +146,9 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     @Override
     public CompletionStage<Recent> since(QueueName queue, long millis, int most) {
         CompletionStage<Recent> all = CompletableFuture.completedStage(new Recent(List.of(), true));
-        for (Broker broker : cluster.possible()) {
+        for (Broker broker : cluster.expected()) {
             all = all.thenCombine(
-                    latest(QueueAddress.ofLightQueue(broker, queue.value()), most),
+                    BrokerQuestion.ask(broker, () -> latest(QueueAddress.ofLightQueue(broker, queue.value()), most)),
                     (others, latest) -> others.plus(latest.since(millis)));
         }
         return all;

@@ -42,16 +42,20 @@ record RetainedSearch(Cluster cluster, ParentTopics parents) {
 
     private CompletionStage<Optional<Message>> find(TopicName topic, TopicQueues queues) {
         CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(new ArrayList<>());
-        for (Broker broker : cluster.brokers()) {
+        for (Broker broker : cluster.expected()) { // one that is down may have a later message than the others
             QueueAddress queue = queues.queueAt(broker, topic.value().hashCode());
-            if (queue != null) {
-                all = all.thenCompose(found -> cluster.calls()
-                        .maxOffset(queue)
-                        .thenCompose(end ->
-                                search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found)));
-            }
+            all = all.thenCompose(found -> BrokerQuestion.ask(
+                    broker,
+                    () -> queue == null ? CompletableFuture.completedStage(found) : search(topic, queue, found)));
         }
         return all.thenApply(found -> found.stream().findFirst().map(Candidate::message));
+    }
+
+    private CompletionStage<List<Candidate>> search(TopicName topic, QueueAddress queue, List<Candidate> found) {
+        return cluster.calls()
+                .maxOffset(queue)
+                .thenCompose(
+                        end -> search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found));
     }
 
     /** The others would only use memory. */

@@ -269,9 +269,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Counts the message if its preferred broker was unavailable. */
     private void countIfElsewhere(Broker stored) {
-        long affinity = TopicQueues.affinity(hash(), stored);
         for (Broker broker : context.possible().get()) {
-            if (!broker.takesMessages() && TopicQueues.affinity(hash(), broker) > affinity) {
+            if (!broker.takesMessages()
+                    && TopicQueues.affinity(hash(), broker) > TopicQueues.affinity(hash(), stored)) {
                 context.log().rehashed.increment();
                 return;
             }
