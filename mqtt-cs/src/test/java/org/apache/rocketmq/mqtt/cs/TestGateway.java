@@ -166,9 +166,14 @@ public final class TestGateway implements AutoCloseable {
         run();
     }
 
+    /** What operators use. */
+    public ConnectedClients operations() {
+        return new LocalClients(node, clock.eventLoop());
+    }
+
     public ConnectedClients.Details describe(String clientId) {
         CompletionStage<Optional<ConnectedClients.Details>> details =
-                new LocalClients(node, clock.eventLoop()).describe(new ClientId(clientId));
+                operations().describe(new ClientId(clientId));
         run();
         return details.toCompletableFuture().join().orElseThrow();
     }

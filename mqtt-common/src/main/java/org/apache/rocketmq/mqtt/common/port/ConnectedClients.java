@@ -56,12 +56,15 @@ public interface ConnectedClients {
     /** Closes all connections at the rate of a stop, also new ones, until {@code isWanted} returns false. */
     void drain(BooleanSupplier isWanted);
 
+    /** A node is about to call {@link #forget} or {@link #move}. The end of the connection is then no takeover. */
+    default void expectSessionChange(ClientId client) {}
+
     /** Closes the connection of a client to any node, and deletes its session. */
     CompletionStage<Void> forget(ClientId client);
 
     /**
-     * Moves the positions of a stored session. This ends the client's connection to any node, as if another client had
-     * connected with its id, and a will that waits for its delay.
+     * Moves the positions of a stored session. This ends the client's connection to any node, and a will that waits for
+     * its delay.
      *
      * @param expirySeconds how long the session is kept, as before
      */

@@ -38,6 +38,8 @@ public enum DisconnectReason {
     DISMISSED(ReasonCode.ADMINISTRATIVE_ACTION),
     /** The same, and the operator does not want its will to be published. */
     DISMISSED_WITHOUT_WILL(ReasonCode.ADMINISTRATIVE_ACTION),
+    /** An operator moved or deleted the session, which ends the connection like a takeover. */
+    SESSION_CHANGED(ReasonCode.ADMINISTRATIVE_ACTION),
     /** A bug in the gateway. */
     INTERNAL_ERROR(ReasonCode.UNSPECIFIED_ERROR);
 
@@ -50,6 +52,11 @@ public enum DisconnectReason {
     /** For the DISCONNECT to an MQTT 5.0 client; 0 if the connection is closed without one. */
     int reasonCode() {
         return reasonCode;
+    }
+
+    /** Whether a later claim, or another node, has the session and the will. */
+    boolean isClaimLost() {
+        return this == TAKEN_OVER || this == SESSION_CHANGED || this == LEASE_LOST;
     }
 
     boolean discardsWill() {

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,15 +17,11 @@ import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
@@ -34,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */
 public final class LocalClients implements ConnectedClients {
-
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
     private static final long DRAIN_PAUSE_MILLIS = 100;
 
@@ -208,34 +201,20 @@ public final class LocalClients implements ConnectedClients {
     }
 
     @Override
-    public CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
-        List<SessionChange> changes = new ArrayList<>();
-        positions.forEach((queue, to) ->
-                to.marks().forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark))));
-        return PortCall.invoke(() ->
-                        node.ports().sessions().claim(new ClaimRequest(client, false, expirySeconds, null, Map.of())))
-                .thenCompose(claimed -> release(claimed, changes));
+    public void expectSessionChange(ClientId client) {
+        ConnectionSlot slot = node.registry().find(client);
+        if (slot != null) {
+            slot.expectsSessionChange = true;
+        }
     }
 
-    /** Claims the client, which fences its connection and deletes its session, and gives the claim up at once. */
+    @Override
+    public CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
+        return new SessionEditor(node, loop).move(client, positions, expirySeconds);
+    }
+
     @Override
     public CompletionStage<Void> forget(ClientId client) {
-        return PortCall.invoke(() -> node.ports().sessions().claim(new ClaimRequest(client, true, 0, null, Map.of())))
-                .thenCompose(claimed -> release(claimed, List.of()));
-    }
-
-    private CompletionStage<Void> release(Claimed claimed, List<SessionChange> changes) {
-        CompletionStage<Void> unusedHere = node.registry().disconnectOlder(claimed.claim(), "");
-        CompletionStage<Void> unusedElsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
-        if (claimed.overtaken() != null) {
-            node.wills().publishDue(claimed.overtaken(), loop);
-        }
-        return node.pendingWrites()
-                .add(
-                        "claim of " + claimed.claim().client(),
-                        () -> Retry.untilDone(
-                                loop,
-                                LONGEST_PAUSE,
-                                failures -> node.ports().sessions().release(claimed.claim(), changes)));
+        return new SessionEditor(node, loop).delete(client);
     }
 }

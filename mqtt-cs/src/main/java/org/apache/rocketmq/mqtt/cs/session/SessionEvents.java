@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.event.ClientAddresses;
 import org.apache.rocketmq.mqtt.cs.event.DeadLetterReporter;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
+import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 
 /**
  * Reports what happens to the clients of this node. Keeps no state per session, and creates no events while they are not
@@ -83,6 +84,11 @@ final class SessionEvents {
         if (!events.areUsed()) {
             return;
         }
+        for (SubscriptionState subscription : session.subscriptions.subscriptions.values()) {
+            if (subscription.isDelivering()) { // a stored session keeps it, even without the SUBACK
+                subscribedBeforeEnd(session, subscription);
+            }
+        }
         Successor successor = reason == DisconnectReason.TAKEN_OVER ? session.ownership.slot().successor : null;
         if (successor == null || successor.gateway().isEmpty()) {
             Successor here = successor == null ? null : new Successor(self, successor.address());
@@ -109,24 +115,50 @@ final class SessionEvents {
                                 new Successor(gateway, address)))));
     }
 
+    /** To be called with the SUBACK. Leaves out subscriptions that have ended: see {@link #subscribedBeforeEnd}. */
     void subscribed(SessionHandler session, PendingSubscribe packet) {
         reportFailures(session, packet);
-        reportStarts(session, packet);
-        if (events.areSubscriptionsUsed()) {
-            List<Granted> granted = packet.requests.stream()
-                    .filter(request -> !ReasonCode.isError(request.code))
+        if (session.hasEnded()) {
+            return;
+        }
+        List<Request> granted = new ArrayList<>(packet.requests.size());
+        for (Request request : packet.requests) {
+            SubscriptionState subscription = request.subscription;
+            if (subscription == null) {
+                continue;
+            }
+            if (subscription.unreported == request) {
+                subscription.unreported = null;
+            }
+            if (!subscription.ended && !ReasonCode.isError(request.code)) {
+                granted.add(request);
+            }
+        }
+        reportGranted(session, granted);
+    }
+
+    /** Reports a subscription that ends before its SUBACK, so that its start does not follow its end. */
+    void subscribedBeforeEnd(SessionHandler session, SubscriptionState subscription) {
+        Request request = subscription.unreported;
+        if (request != null) {
+            reportGranted(session, List.of(request));
+        }
+    }
+
+    private void reportGranted(SessionHandler session, List<Request> requests) {
+        reportStarts(session, requests);
+        if (!requests.isEmpty() && events.areSubscriptionsUsed()) {
+            List<Granted> granted = requests.stream()
                     .map(request ->
                             new Granted(request.wanted.filter(), request.wanted.qos(), request.wanted.options()))
                     .toList();
-            if (!granted.isEmpty()) {
-                add(session, new Subscribed(granted, session.client.person().user()));
-            }
+            add(session, new Subscribed(granted, session.client.person().user()));
         }
     }
 
     /** The client is not to blame for these, so an operator must know. */
     private void reportFailures(SessionHandler session, PendingSubscribe packet) {
-        for (PendingSubscribe.Request request : packet.requests) {
+        for (Request request : packet.requests) {
             if (request.code == ReasonCode.UNSPECIFIED_ERROR) {
                 session.node.meters().subscriptionsFailed.increment();
                 if (events.areUsed()) {
@@ -136,11 +168,11 @@ final class SessionEvents {
         }
     }
 
-    private void reportStarts(SessionHandler session, PendingSubscribe packet) {
+    private void reportStarts(SessionHandler session, List<Request> requests) {
         if (!events.areUsed()) {
             return;
         }
-        for (PendingSubscribe.Request request : packet.requests) {
+        for (Request request : requests) {
             SubscriptionState subscription = request.subscription;
             if (request.isNew && subscription != null && subscription.delivery != null) {
                 events.subscriptionStarted(

@@ -168,7 +168,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
 
     private void writeRefused(Throwable fault) {
         boolean isTakenOver = GatewayException.of(fault).category() == Category.REFUSED;
-        close(isTakenOver ? DisconnectReason.TAKEN_OVER : DisconnectReason.INTERNAL_ERROR, fault.toString());
+        close(isTakenOver ? ownership.takeoverReason() : DisconnectReason.INTERNAL_ERROR, fault.toString());
     }
 
     @Override
@@ -267,6 +267,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         channel.flush();
     }
 
+    boolean hasEnded() {
+        return ended;
+    }
+
     /** Whether the gateway reads from the client, so that it notices the client's packets. */
     boolean isReading() {
         return !inbound.isHeldFor(HoldReason.UNANSWERED)
@@ -319,8 +323,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ConnectionEvent.STOP) {
             closeWhenIdle(DisconnectReason.SHUTDOWN);
+        } else if (event == ConnectionEvent.TAKEN_OVER) {
+            close(ownership.takeoverReason(), ""); // [MQTT-3.1.4-2]
         } else if (event instanceof ConnectionEvent lost) {
-            close(lost.reason, ""); // [MQTT-3.1.4-2]
+            close(lost.reason, "");
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             closeWhenIdle(DisconnectReason.CONNECTION_LOST);
         } else if (event instanceof Fault fault) { // from TLS or WebSocket

@@ -179,6 +179,11 @@ public final class SessionOwnership {
         return Objects.requireNonNull(slot);
     }
 
+    /** Why the connection ends after a later claim of the client. */
+    DisconnectReason takeoverReason() {
+        return slot().expectsSessionChange ? DisconnectReason.SESSION_CHANGED : DisconnectReason.TAKEN_OVER;
+    }
+
     PublishPermit permit() {
         return slot().permit;
     }
@@ -203,8 +208,8 @@ public final class SessionOwnership {
             registered.permit.end();
         }
         node.registry().remove(registered, unwritten);
-        if (reason == DisconnectReason.TAKEN_OVER || reason == DisconnectReason.LEASE_LOST) {
-            return; // the new connection, or another node, has the session and the will
+        if (reason.isClaimLost()) {
+            return;
         }
         List<SessionChange> last = new ArrayList<>(unwritten);
         if (newExpirySeconds != null && isStored) {

@@ -176,7 +176,7 @@ final class SubscribeFlow {
             }
             decide(request, refusal);
         } else if (existing != null) {
-            request.subscription = existing;
+            existing.addRequest(request);
             session.node.events().replaced(session, existing.wanted, wanted);
             existing.wanted = wanted; // replaces the subscription [MQTT-3.8.4-3]
             if (existing.grant()) {
@@ -187,7 +187,7 @@ final class SubscribeFlow {
         } else if (checks.hasRoomFor(wanted.filter(), subscriptions.size(), characters)) {
             SubscriptionState subscription = add(wanted);
             subscription.waiting.add(request);
-            request.subscription = subscription;
+            subscription.addRequest(request);
             request.isNew = true;
             addRoute(subscription, request.packet.order);
         } else {
@@ -354,6 +354,7 @@ final class SubscribeFlow {
             SubscriptionState subscription = subscriptions.get(filter);
             codes.add(subscription == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : SUCCESS);
             if (subscription != null) {
+                session.node.events().subscribedBeforeEnd(session, subscription);
                 unsubscribe(subscription);
             }
         }

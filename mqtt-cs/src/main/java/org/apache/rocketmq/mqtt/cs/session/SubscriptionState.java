@@ -50,9 +50,20 @@ final class SubscriptionState {
     /** Requests that are answered when the subscription is stored. */
     final List<Request> waiting = new ArrayList<>(1);
 
+    /** The earliest request that is not reported as an event yet, because its SUBACK is still to come. */
+    @Nullable
+    Request unreported;
+
     SubscriptionState(Subscription requested) {
         this.filter = requested.filter();
         this.wanted = requested;
+    }
+
+    void addRequest(Request request) {
+        request.subscription = this;
+        if (unreported == null) {
+            unreported = request;
+        }
     }
 
     /** The subscription comes from a stored session. */
@@ -89,6 +100,10 @@ final class SubscriptionState {
         } else if (share != null) {
             share.grant(wanted);
         }
+        return isDelivering();
+    }
+
+    boolean isDelivering() {
         return delivery != null || share != null;
     }
 

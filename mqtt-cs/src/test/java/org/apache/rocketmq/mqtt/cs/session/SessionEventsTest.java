@@ -140,6 +140,59 @@ final class SessionEventsTest {
         assertThat(events.stream().map(ClientEvent::sequence)).isSorted().doesNotHaveDuplicates();
     }
 
+    private List<String> kinds() {
+        return changes().stream().map(each -> each.getClass().getSimpleName()).toList();
+    }
+
+    private TestClient connectStored() {
+        TestClient client = here.open();
+        client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")));
+        return client;
+    }
+
+    @Test
+    void keepsTheOrderOfPacketsThatOvertakeASubAck() {
+        TestClient client = connectFrom("192.0.2.1");
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "a/+", 1), unsubscribe(2, "a/+"), subscribe(3, "a/+", 0));
+        fakes.routeAdds.carryOut(1);
+        here.run();
+        fakes.routeAdds.open();
+        here.run();
+
+        assertThat(kinds()).containsExactly("Connected", "Subscribed", "Unsubscribed", "Subscribed");
+        assertThat(changes())
+                .last()
+                .isEqualTo(new Subscribed(List.of(new Granted(new TopicFilter("a/+"), Qos.AT_MOST_ONCE)), "somebody"));
+    }
+
+    @Test
+    void reportsAStoredSubscriptionBeforeTheEndOfItsConnection() {
+        TestClient client = connectStored();
+        fakes.writes.shut();
+        client.send(subscribe(1, "a/+", 1));
+        client.drop();
+        fakes.writes.open();
+        here.run();
+
+        assertThat(kinds()).containsExactly("Connected", "Subscribed", "Disconnected");
+        assertThat(started).containsExactly("c session", "c true a/+");
+    }
+
+    @Test
+    void aChangeOfTheSessionByAnOperatorIsNoTakeover() {
+        connectStored();
+        here.operations().expectSessionChange(C);
+        CompletionStage<Void> deleted = here.operations().forget(C);
+        here.run();
+
+        assertThat(deleted).isCompleted();
+        Disconnected change = (Disconnected) changes().get(1);
+        assertThat(change.reason()).isEqualTo("session_changed");
+        assertThat(change.successor()).isNull();
+        assertThat(here.count("mqtt_disconnects", "reason", "taken_over")).isZero();
+    }
+
     @Test
     void reportsTheStartAndTheEndOfASubscriptionOnce() {
         TestClient client = connectFrom("192.0.2.1");

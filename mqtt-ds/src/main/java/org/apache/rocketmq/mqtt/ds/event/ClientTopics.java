@@ -230,7 +230,7 @@ final class ClientTopics implements EventSink, RouteListener {
             case "keep_alive" -> "keepalive_timeout";
             case "taken_over" -> "takenover";
             case "connection_lost" -> "tcp_closed";
-            case "dismissed", "dismissed_without_will" -> "kicked";
+            case "dismissed", "dismissed_without_will", "session_changed" -> "kicked";
             default -> event.reason();
         };
     }

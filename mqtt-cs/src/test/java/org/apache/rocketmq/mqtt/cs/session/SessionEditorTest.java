@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An operator moves a client behind a message that waits for it. */
+final class SessionEditorTest {
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+
+    @BeforeEach
+    void storeAMessageForAnAbsentClient() {
+        TestClient client = connect();
+        client.received();
+        client.subscribe("a", 1);
+        client.drop();
+        gateway.run();
+        gateway.store("a", "old", 1);
+    }
+
+    @AfterEach
+    void releasesAllResources() {
+        gateway.close();
+    }
+
+    private TestClient connect() {
+        TestClient client = gateway.open();
+        client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("c")));
+        return client;
+    }
+
+    private CompletionStage<Void> moveToTheEnd() {
+        QueueName queue = fakes.store.queueOf(new TopicFilter("a"));
+        StartPoint end = fakes.store.recentPoint();
+        return gateway.operations().move(new ClientId("c"), Map.of(queue, end), ClaimRequest.LONGEST);
+    }
+
+    @Test
+    void movesAClientThatConnectsDuringTheMove() {
+        fakes.claimAnswers.shut();
+        CompletionStage<Void> moved = moveToTheEnd();
+        connect();
+        fakes.claimAnswers.open();
+        gateway.run();
+
+        assertThat(moved).isCompleted();
+        TestClient back = connect();
+        gateway.run();
+        assertThat(back.received()).singleElement().asString().startsWith("CONNACK");
+    }
+
+    @Test
+    void failsIfTheMetadataDoesNotStoreTheMove() {
+        fakes.writes.breakDown();
+        CompletionStage<Void> moved = moveToTheEnd();
+        gateway.run();
+        fakes.writes.repair();
+
+        assertThat(moved.toCompletableFuture())
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(GatewayException.class);
+        TestClient back = connect();
+        gateway.run();
+        assertThat(back.received()).last().asString().contains("old");
+    }
+}
