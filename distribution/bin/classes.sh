@@ -56,7 +56,7 @@ archive() {
     done
 }
 
-# Writes the missing archives in the background, ten seconds after the process in PID is ready.
+# Writes the missing archives in the background, ten seconds after the process in PID is ready. A failure leaves its cause in the logs.
 write_archives_later() {
     uses_archives || return 0
     (
@@ -67,7 +67,12 @@ write_archives_later() {
         done
         sleep 10
         for role in "$MAIN" ${EMBEDDED:+embedded}; do
-            ! kill -0 "$PID" || write_archive "$role"
+            failure=$LOGS/$role-archive.out
+            if ! kill -0 "$PID" || write_archive "$role" 2>"$failure"; then
+                rm -f "$failure"
+            else
+                say "no archive of classes was written, so the next start is slower; the command \"archive\" tries again" >>"$failure"
+            fi
         done
     ) >/dev/null 2>&1 </dev/null &
 }

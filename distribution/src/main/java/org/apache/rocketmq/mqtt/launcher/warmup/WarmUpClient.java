@@ -22,7 +22,10 @@ final class WarmUpClient implements AutoCloseable {
     private static final int SUBSCRIBE = 0x82;
     private static final int DISCONNECT = 0xE0;
     private static final int QOS_1 = 1;
-    private static final int PATIENCE_MILLIS = 2_000;
+
+    /** The trial run has the lowest priority, so it may get no processor for a long time. No start waits this long. */
+    private static final int PATIENCE_MILLIS = 60_000;
+
     private static final int MQTT_5 = 5;
 
     private final Socket socket = new Socket();
