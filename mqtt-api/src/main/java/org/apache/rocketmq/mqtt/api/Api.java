@@ -23,6 +23,7 @@ public final class Api implements AutoCloseable {
     private static final int THREADS = 2;
     private static final int MAX_WAITING = 1_000;
     private static final int IDLE_SECONDS = 30;
+    private static final int ANNOUNCE_SECONDS = 1;
 
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -31,13 +32,14 @@ public final class Api implements AutoCloseable {
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_WAITING),
             DaemonThreads.named("mqtt-api"));
+    private final GatewayCalls calls;
     private final List<Route> routes;
     private final ApiPipeline pipeline;
 
     /** To be created before this gateway connects to others, which may send questions at once. */
     public Api(ApiPorts ports, Access access) {
         threads.allowCoreThreadTimeOut(true);
-        GatewayCalls calls = new GatewayCalls(ports.nodes(), ports.peers(), threads);
+        calls = new GatewayCalls(ports.nodes(), ports.peers(), threads);
         routes = Resources.routes(ports, access, calls);
         pipeline = new ApiPipeline(new Dispatcher(routes, access.tokens(), access.audit(), threads));
     }
@@ -53,6 +55,11 @@ public final class Api implements AutoCloseable {
 
     @Override
     public void close() {
+        calls.announceStop()
+                .toCompletableFuture()
+                .thenAccept(answers -> {})
+                .completeOnTimeout(null, ANNOUNCE_SECONDS, TimeUnit.SECONDS)
+                .join();
         threads.shutdown();
     }
 }

@@ -108,6 +108,41 @@ final class ClientsTest extends TwoGateways {
     }
 
     @Test
+    void namesAGatewayThatFailedUntilItReturns() throws Exception {
+        cluster.kill("two");
+
+        JsonObject overview = get("/overview", "Overview");
+        assertThat(overview.get("verdict").getAsString()).isEqualTo("warning");
+        assertThat(overview.getAsJsonArray("problems").toString()).contains("\"failed\"", "crashed", "two");
+        assertThat(get("/gateways/two", "Gateway").get("state").getAsString()).isEqualTo("unreached");
+        assertThat(one.send("GET", "/clients/car-2/events", "").body()).contains("crashed");
+        assertThat(get("/clients?user=bob", "ClientPage").getAsJsonArray("unreached"))
+                .isEmpty();
+
+        two.close();
+        two = new TestGateway(cluster.join("two"), directory, folder);
+        assertThat(get("/overview", "Overview").get("verdict").getAsString()).isEqualTo("ok");
+    }
+
+    @Test
+    void doesNotMissAGatewayThatWasStopped() throws Exception {
+        two.close();
+        cluster.kill("two");
+
+        assertThat(get("/overview", "Overview").get("verdict").getAsString()).isEqualTo("ok");
+        assertThat(get("/gateways", "GatewayPage").getAsJsonArray("items")).hasSize(1);
+    }
+
+    @Test
+    void tellsTheGatewayOfAClientBeforeItChangesTheSession() throws Exception {
+        checked(one.send("PUT", "/clients/car-2/position", "{\"to\":\"now\"}"), "Changed");
+        checked(one.send("DELETE", "/clients/car-1", ""), "Changed");
+
+        assertThat(two.clients.changesExpected).containsExactly("car-2");
+        assertThat(one.clients.changesExpected).containsExactly("car-1");
+    }
+
+    @Test
     void allIsWell() throws Exception {
         JsonObject overview = get("/overview", "Overview");
 

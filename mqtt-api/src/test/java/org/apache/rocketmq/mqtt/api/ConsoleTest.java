@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -107,8 +108,9 @@ final class ConsoleTest {
     void disconnectsAClient() throws Exception {
         gateway.clients.connect("valve", "valves");
         show("#/client?id=valve");
-        browser.type("main [name=reason]", "firmware");
-        browser.click("button", "Disconnect");
+        browser.click("button", "Disconnect…");
+        browser.type("dialog [name=reason]", "firmware");
+        browser.click("dialog button", "Disconnect");
 
         browser.await(".notice", "valve was disconnected");
         assertThat(gateway.clients.publishedWill("valve")).contains(true);
@@ -193,6 +195,24 @@ final class ConsoleTest {
         browser.await("td", "Draining");
         browser.click("button", "Accept clients again");
         browser.await("td", "Ready");
+    }
+
+    @Test
+    void showsEachProblemOnceBelowATranslatedTitle() throws Exception {
+        gateway.problems = List.of("broker=a is slow", "broker=b is slow");
+        try {
+            show("#/clients");
+            show("#/overview");
+            browser.await("[role=status]", "broker=b is slow");
+
+            assertThat(browser.run("return document.querySelector('main').textContent")
+                            .getAsString())
+                    .containsOnlyOnce("A broker of RocketMQ needs attention.")
+                    .containsOnlyOnce("broker=a is slow")
+                    .containsOnlyOnce("broker=b is slow");
+        } finally {
+            gateway.problems = List.of();
+        }
     }
 
     @Test

@@ -100,7 +100,8 @@ final class DiagnosisTest {
         JsonObject waiting = why("a.1", "behind");
         assertThat(waiting.get("verdict").getAsString()).isEqualTo("waiting");
         assertThat(waiting.get("ahead").getAsLong()).isEqualTo(2);
-        assertThat(waiting.get("text").getAsString()).contains("is away since", "after 2 others");
+        assertThat(waiting.get("text").getAsString())
+                .contains("is away since", "behind 2 others in its queue at broker b.");
     }
 
     @Test

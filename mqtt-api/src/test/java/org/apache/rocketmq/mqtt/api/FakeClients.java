@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -32,6 +33,7 @@ final class FakeClients implements ConnectedClients {
     final Map<QueueName, StartPoint> moved = new ConcurrentHashMap<>();
     private final TreeMap<String, Boolean> wills = new TreeMap<>();
     final Map<QueueName, QueuePosition> positions = new ConcurrentHashMap<>();
+    final List<String> changesExpected = new CopyOnWriteArrayList<>();
     volatile SubscriptionOptions options = SubscriptionOptions.NONE;
     /** The one with packet id 1 was sent at second 7. */
     volatile List<Delivery> inflight = List.of();
@@ -127,6 +129,11 @@ final class FakeClients implements ConnectedClients {
     @Override
     public void drain(BooleanSupplier isWanted) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void expectSessionChange(ClientId client) {
+        changesExpected.add(client.value());
     }
 
     @Override

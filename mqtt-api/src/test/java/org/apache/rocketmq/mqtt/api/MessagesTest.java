@@ -232,7 +232,7 @@ final class MessagesTest {
                 .contains(
                         "topic: a/#: topic name: wildcard in a topic name",
                         "property: retian",
-                        "value: null (expected: a JSON object)");
+                        "value: null, or nothing after a comma (expected: a JSON object)");
         assertThat(gateway.messages.appended())
                 .extracting(message -> message.payload().utf8())
                 .containsExactly("1", "2");

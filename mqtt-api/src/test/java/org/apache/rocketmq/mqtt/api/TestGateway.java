@@ -59,6 +59,8 @@ final class TestGateway implements AutoCloseable {
     /** Why clients cannot publish. */
     volatile @Nullable String outage;
 
+    volatile List<String> problems = List.of();
+
     final History history = new History(Authorizer.OPEN, System::currentTimeMillis);
     final Traces traces;
     final Api api;
@@ -115,7 +117,7 @@ final class TestGateway implements AutoCloseable {
                         List.of("mqtt://192.0.2.9:1883"),
                         clients.count(),
                         outage,
-                        List.of(),
+                        problems,
                         Map.of("mqtt_publish_in_total", 7.0)),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,

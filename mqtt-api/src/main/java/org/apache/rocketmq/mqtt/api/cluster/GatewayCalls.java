@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.cluster;
 import com.google.gson.JsonParseException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,12 +31,21 @@ public final class GatewayCalls {
     private final Peers peers;
     private final Executor threads;
     private final Map<String, Operation<?, ?>> operations = new ConcurrentHashMap<>();
+    private final LostGateways lost;
+    private final Operation<Stop, Stop> stop;
+
+    private record Stop(String gateway) {}
 
     /** @param threads do the work of requests from other gateways */
     public GatewayCalls(Nodes nodes, Peers peers, Executor threads) {
         this.nodes = nodes;
         this.peers = peers;
         this.threads = threads;
+        lost = new LostGateways(nodes, InstantSource.system());
+        stop = define("gateway.stop", Stop.class, Stop.class, request -> {
+            lost.expectStop(request.gateway);
+            return CompletableFuture.completedStage(request);
+        });
         peers.serve(
                 Service.OPERATIONS,
                 (node, request) -> CompletableFuture.completedFuture(request).thenComposeAsync(this::answer, threads));
@@ -43,6 +53,15 @@ public final class GatewayCalls {
 
     public Nodes nodes() {
         return nodes;
+    }
+
+    public LostGateways lost() {
+        return lost;
+    }
+
+    /** Tells the other gateways that this one stops, so that they do not report a failure. Never fails. */
+    public CompletionStage<?> announceStop() {
+        return stop.askOthers(new Stop(nodes.self()));
     }
 
     /** @param local does the operation on this gateway */
@@ -86,7 +105,7 @@ public final class GatewayCalls {
                 .thenApply(answer -> Payload.of(Json.write(answer)));
     }
 
-    static String reasonOf(Throwable fault) {
+    public static String reasonOf(Throwable fault) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
         return cause instanceof JsonParseException ? "unreadable answer" : String.valueOf(cause.getMessage());
     }

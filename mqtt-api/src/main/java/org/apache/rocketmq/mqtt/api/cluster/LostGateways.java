@@ -1,32 +1,80 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 
-/** Remembers when another gateway was last lost, and with it everything that it had in memory. Safe for any thread. */
+/**
+ * Remembers the gateways that have left the cluster, and with them everything that they had in memory. Safe for any
+ * thread.
+ */
 public final class LostGateways {
 
+    /** Long enough for an operator to follow an alert. A gateway may never return, so it is not named for ever. */
+    static final Duration NAMED_FOR = Duration.ofHours(1);
+
     private final Nodes nodes;
-    private Set<Node> known = Set.of(); // guarded by this object
+    private final InstantSource clock;
     private volatile long latestMillis;
 
-    public LostGateways(Nodes nodes) {
+    // guarded by this object
+    private Set<Node> known = Set.of();
+    private final Set<Node> stopping = new HashSet<>();
+    private final Map<String, Instant> failedAt = new TreeMap<>();
+
+    LostGateways(Nodes nodes, InstantSource clock) {
         this.nodes = nodes;
+        this.clock = clock;
         nodes.listen(this::changed);
     }
 
     private synchronized void changed() {
         Set<Node> living = new HashSet<>(nodes.living());
-        if (!living.containsAll(known)) { // also after a restart, which changes the incarnation
-            latestMillis = System.currentTimeMillis();
+        for (Node node : known) {
+            if (!living.contains(node)) { // also after a restart, which changes the incarnation
+                latestMillis = clock.millis();
+                if (!stopping.remove(node) && !node.name().equals(nodes.self())) {
+                    failedAt.put(node.name(), clock.instant());
+                }
+            }
         }
+        living.forEach(node -> failedAt.remove(node.name()));
         known = living;
+        forgetOld();
     }
 
-    /** In milliseconds since 1970; 0: none since this gateway started. */
+    private void forgetOld() {
+        Instant earliest = clock.instant().minus(NAMED_FOR);
+        failedAt.values().removeIf(at -> at.isBefore(earliest));
+    }
+
+    /** A gateway has announced its stop, so its end is no failure. */
+    synchronized void expectStop(String name) {
+        known.stream().filter(node -> node.name().equals(name)).forEach(stopping::add);
+    }
+
+    /** The gateways that failed recently and have not returned. */
+    public synchronized List<Unreached> failed() {
+        forgetOld();
+        return failedAt.entrySet().stream()
+                .map(each -> new Unreached(
+                        each.getKey(),
+                        "it crashed or was cut off, and left the cluster at "
+                                + each.getValue().truncatedTo(ChronoUnit.SECONDS)))
+                .toList();
+    }
+
+    /** When a gateway last left, in milliseconds since 1970; 0: none since this gateway started. */
     public long latestMillis() {
         return latestMillis;
     }

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.api.cluster;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -41,7 +43,18 @@ public final class Operation<Q extends Record, A extends Record> {
         return calls.ask(gateway, this, name, question, answer);
     }
 
+    /** Also names the gateways that have failed recently: what they knew is missing, and they miss a change. */
     public CompletionStage<Answers<A>> askAll(Q question) {
+        return askLiving(question).thenApply(answers -> {
+            Map<String, Unreached> unreached = new TreeMap<>();
+            answers.unreached.forEach(each -> unreached.put(each.gateway, each));
+            calls.lost().failed().forEach(each -> unreached.put(each.gateway, each));
+            return new Answers<>(answers.answers, List.copyOf(unreached.values()));
+        });
+    }
+
+    /** For questions about connected clients: a gateway that has left the cluster has none. */
+    public CompletionStage<Answers<A>> askLiving(Q question) {
         return askEach(calls.nodes().living().stream().map(Node::name).toList(), gateway -> question);
     }
 

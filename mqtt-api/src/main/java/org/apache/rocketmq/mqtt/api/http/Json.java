@@ -71,7 +71,8 @@ public final class Json {
     /** Converts a part of what a user has written, like {@link #readStrictly}. */
     public static <T extends Record> T convert(JsonElement value, Class<T> type) {
         if (!(value instanceof JsonObject object)) {
-            throw ApiException.invalid("value", JsonMistake.shortened(value.toString()), "a JSON object");
+            String shown = value.isJsonNull() ? "null, or nothing after a comma" : value.toString();
+            throw ApiException.invalid("value", JsonMistake.shortened(shown), "a JSON object");
         }
         String mistake = new JsonMistake(GSON).find(object, type);
         if (mistake != null) {

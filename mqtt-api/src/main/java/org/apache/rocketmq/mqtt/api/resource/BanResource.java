@@ -102,7 +102,7 @@ final class BanResource {
         Who who = new Who(ban.kind().text(), ban.who());
         return exists(ban)
                 .thenCompose(existed -> bans.put(ban, until == null ? Bans.NEVER : until.toEpochMilli())
-                        .thenCompose(done -> enforce.askAll(who))
+                        .thenCompose(done -> enforce.askLiving(who))
                         .thenApply(answers -> new ChangedBan(
                                 who.kind,
                                 who.who,
@@ -118,7 +118,7 @@ final class BanResource {
         Ban ban = wanted(request);
         return exists(ban)
                 .thenCompose(existed -> bans.delete(ban)
-                        .thenCompose(done -> enforce.askAll(new Who("", "")))
+                        .thenCompose(done -> enforce.askLiving(new Who("", "")))
                         .thenApply(answers ->
                                 new ChangedBan(ban.kind().text(), ban.who(), null, existed, 0, answers.unreached())));
     }

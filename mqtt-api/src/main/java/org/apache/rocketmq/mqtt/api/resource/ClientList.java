@@ -134,7 +134,7 @@ record ClientList(ClientDirectory directory, ClientOperations operations) {
 
     /** Each gateway returns the first clients that it finds, and a page has the first of all. */
     private CompletionStage<ClientPage> search(SearchRequest search) {
-        return operations.search.askAll(search).thenApply(answers -> {
+        return operations.search.askLiving(search).thenApply(answers -> {
             List<Client> found = answers.answers().stream()
                     .flatMap(answer -> answer.connections().stream())
                     .sorted(Comparator.comparing(Connected::client))

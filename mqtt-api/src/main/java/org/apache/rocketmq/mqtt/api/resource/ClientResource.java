@@ -170,8 +170,7 @@ record ClientResource(
         return find(id(request)).thenCompose(found -> {
             ClientDirectory.Entry entry = found.entry();
             return operations
-                    .ofThisGateway()
-                    .forget(entry.client())
+                    .changeSession(entry, here -> here.forget(entry.client()))
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, entry.isStored()));
         });
     }

@@ -35,8 +35,17 @@ final class ClusterResource {
 
     record GatewayPage(List<GatewayReport> items) {}
 
-    /** @param severity warning or error */
-    record Trouble(String severity, String text, @Nullable String gateway) {}
+    /**
+     * Something that an operator should look at.
+     *
+     * @param severity warning or error
+     * @param kind for programs, which may translate it: see openapi.json
+     */
+    record Trouble(
+            String severity,
+            String kind,
+            String text,
+            @Nullable String gateway) {}
 
     /** @param verdict ok, warning or error */
     record Overview(
@@ -103,9 +112,14 @@ final class ClusterResource {
     }
 
     private CompletionStage<GatewayReport> gateway(Request request) {
+        Optional<Unreached> failure = failure(request.path("name"));
+        if (failure.isPresent()) {
+            return CompletableFuture.completedStage(GatewayReport.unreached(
+                    failure.get().gateway(), failure.get().reason()));
+        }
         String name = name(request);
         return report.ask(name, new NoDetails())
-                .exceptionally(fault -> GatewayReport.unreached(name, String.valueOf(fault.getMessage())))
+                .exceptionally(fault -> GatewayReport.unreached(name, GatewayCalls.reasonOf(fault)))
                 .thenApply(this::located);
     }
 
@@ -113,25 +127,24 @@ final class ClusterResource {
         CompletionStage<Optional<Totals>> counts = CompletableFuture.completedFuture(totals)
                 .thenCompose(Supplier::get)
                 .handle((known, fault) -> Optional.ofNullable(known));
-        return reports().thenCombine(counts, ClusterResource::overview);
+        return reports().thenCombine(counts, this::overview);
     }
 
-    private static Overview overview(Reports reports, Optional<Totals> counts) {
+    private Overview overview(Reports reports, Optional<Totals> counts) {
         List<Trouble> problems = new ArrayList<>();
         if (counts.isEmpty()) {
-            problems.add(new Trouble("error", "the metadata does not answer", null));
+            problems.add(new Trouble("error", "metadata", "the metadata does not answer", null));
         }
         for (GatewayReport gateway : reports.all) {
             if (!gateway.state().equals(GatewayReport.READY)) {
-                boolean isIntended = gateway.state().equals(GatewayReport.DRAINING);
-                String reason = gateway.reason() == null ? gateway.state() : gateway.reason();
-                problems.add(new Trouble(isIntended ? "warning" : "error", reason, gateway.name()));
+                problems.add(notReady(gateway));
             }
             if (gateway.outage() != null) {
-                problems.add(new Trouble("error", gateway.outage(), gateway.name()));
+                problems.add(new Trouble("error", "outage", gateway.outage(), gateway.name()));
             }
             if (gateway.problems() != null) {
-                gateway.problems().forEach(text -> problems.add(new Trouble("warning", text, gateway.name())));
+                gateway.problems()
+                        .forEach(text -> problems.add(new Trouble("warning", "broker", text, gateway.name())));
             }
         }
         problems.sort(Comparator.comparing(Trouble::severity)); // "error" is before "warning"
@@ -143,5 +156,21 @@ final class ClusterResource {
                 counts.map(Totals::retained).orElse(null),
                 reports.all,
                 reports.unreached);
+    }
+
+    /** The clients of a gateway that has left the cluster can use the others, so this is only a warning. */
+    private Trouble notReady(GatewayReport gateway) {
+        String reason = gateway.reason() == null ? gateway.state() : gateway.reason();
+        if (failure(gateway.name()).isPresent()) {
+            return new Trouble("warning", "failed", reason, gateway.name());
+        }
+        boolean isIntended = gateway.state().equals(GatewayReport.DRAINING);
+        return new Trouble(isIntended ? "warning" : "error", gateway.state(), reason, gateway.name());
+    }
+
+    private Optional<Unreached> failure(String name) {
+        return calls.lost().failed().stream()
+                .filter(each -> each.gateway().equals(name))
+                .findFirst();
     }
 }

@@ -127,17 +127,23 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
                     ? match.is(Verdict.WAS_AWAY, Match.WAS_AWAY)
                     : past.atMostOnce(match);
         }
-        String others = ahead == 0 ? "" : ahead == 1 ? " after another one" : " after " + ahead + " others";
+        String away = awaySince == null ? "" : "The client is away since " + awaySince + ". ";
         return new Explanation(
                 match.client().id().value(),
                 Verdict.WAITING,
-                awaySince == null
-                        ? "The client gets the message" + (ahead == 0 ? " next." : others + ".")
-                        : "The client is away since " + awaySince + ". When it connects, it gets the message" + others
-                                + ".",
+                away + placeInQueue(match, ahead),
                 match.subscription().filter(),
                 ahead,
                 null);
+    }
+
+    /** The count comes from offsets, so it includes messages that the client will not get. */
+    private static String placeInQueue(Match match, long ahead) {
+        String queue = "in its queue at broker " + match.message().broker() + ".";
+        return ahead == 0
+                ? "The message is the next one " + queue
+                : "The message waits behind " + (ahead == 1 ? "another one " : ahead + " others ") + queue
+                        + " This includes messages that will be skipped, such as expired ones.";
     }
 
     private CompletionStage<Explanation> passed(Match match, PastDelivery past) {

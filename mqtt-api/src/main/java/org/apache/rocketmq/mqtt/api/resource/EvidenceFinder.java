@@ -52,7 +52,7 @@ final class EvidenceFinder {
     EvidenceFinder(History history, Omissions omissions, GatewayCalls calls) {
         this.history = history;
         this.omissions = omissions;
-        lost = new LostGateways(calls.nodes());
+        lost = calls.lost();
         evidence = calls.define(
                 "history.evidence",
                 Question.class,
@@ -69,7 +69,7 @@ final class EvidenceFinder {
                 message.broker(),
                 message.position(),
                 message.storedAtMillis());
-        return evidence.askAll(question).thenApply(answers -> {
+        return evidence.askLiving(question).thenApply(answers -> {
             Evidence all = answers.answers().stream().reduce(Evidence.NONE, Evidence::plus);
             return all.since(answers.unreached().isEmpty() ? Instant.ofEpochMilli(lost.latestMillis()) : Instant.MAX);
         });

@@ -77,7 +77,7 @@ record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOper
         routeTable.match(topic, filter -> filters.add(filter.value()));
         return operations
                 .subscribers
-                .askAll(new TopicRequest(topic.value(), limit + 1))
+                .askLiving(new TopicRequest(topic.value(), limit + 1))
                 .thenApply(answers -> {
                     List<Subscriber> all = answers.answers().stream()
                             .flatMap(answer -> answer.items().stream())
@@ -93,7 +93,7 @@ record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOper
 
     private CompletionStage<TopPage> behind(Request request) {
         int limit = request.limit();
-        return operations.behind.askAll(new Most(limit)).thenApply(answers -> {
+        return operations.behind.askLiving(new Most(limit)).thenApply(answers -> {
             List<TopClient> top = answers.answers().stream()
                     .flatMap(answer -> answer.connections().stream())
                     .map(each -> new TopClient(

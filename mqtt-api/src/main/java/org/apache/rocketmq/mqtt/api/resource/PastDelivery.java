@@ -39,8 +39,8 @@ record PastDelivery(Found message, Evidence evidence) {
         if ((start.isEmpty() || began == null) && isForgotten(evidence.changesSince())) {
             return match.is(
                     Verdict.UNKNOWN,
-                    "The client has received everything since it subscribed, but may have subscribed after the message"
-                            + " was stored. " + memory("subscriptions", evidence.changesSince()));
+                    "The message does not wait for the client, which may have subscribed after it was stored. "
+                            + memory("subscriptions", evidence.changesSince()));
         }
         boolean isChanged = !match.isDirect()
                 && evidence.changedFilters().contains(match.subscription().filter());
@@ -55,7 +55,7 @@ record PastDelivery(Found message, Evidence evidence) {
         if (isForgotten(evidence.omissionsSince())) {
             return match.is(
                     Verdict.UNKNOWN,
-                    "The client has received everything that was for it. "
+                    "The message does not wait for the client: it was sent, or it expired or was skipped. "
                             + memory("messages that were not sent", evidence.omissionsSince()));
         }
         if (match.mayBeInFlight()) {

@@ -43,17 +43,16 @@ record PositionResource(ClientResource clients, PositionMoves moves) {
         if (to == null) {
             throw ApiException.invalid("to", "missing", EXPECTED);
         }
-        Instant time = to.equals(NOW) ? null : time(to);
+        long millis = to.equals(NOW) ? Long.MAX_VALUE : time(to).toEpochMilli();
         return clients.find(ClientResource.id(request)).thenCompose(found -> {
             Entry entry = found.entry();
             if (!entry.isStored()) {
                 throw new ApiException(
                         ApiException.Code.CONFLICT, "client: " + entry.client() + " (expected: one with a session)");
             }
-            return positions(found, time)
+            return positions(found, millis)
                     .thenCompose(positions -> clients.operations()
-                            .ofThisGateway()
-                            .move(entry.client(), positions, entry.expirySeconds())
+                            .changeSession(entry, here -> here.move(entry.client(), positions, entry.expirySeconds()))
                             .thenAccept(done ->
                                     moves.add(entry.client(), found.state().positions(), positions)))
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, true));
@@ -74,16 +73,10 @@ record PositionResource(ClientResource clients, PositionMoves moves) {
         return time;
     }
 
-    /** @param time null: now */
-    private CompletionStage<Map<QueueName, StartPoint>> positions(Found found, @Nullable Instant time) {
-        Backlog backlog = clients.backlog();
-        StartPoint now = backlog.queues().recentPoint();
+    private CompletionStage<Map<QueueName, StartPoint>> positions(Found found, long millis) {
         CompletionStage<Map<QueueName, StartPoint>> all = CompletableFuture.completedStage(new HashMap<>());
         for (QueueName queue : found.state().positions().keySet()) {
-            CompletionStage<StartPoint> start = time == null
-                    ? CompletableFuture.completedStage(now)
-                    : backlog.stored().startAt(queue, time.toEpochMilli());
-            all = all.thenCombine(start, (positions, position) -> {
+            all = all.thenCombine(clients.backlog().stored().startAt(queue, millis), (positions, position) -> {
                 positions.put(queue, position);
                 return positions;
             });

@@ -77,7 +77,7 @@ final class PublishRateResource {
             throw ApiException.invalid("by", by, MESSAGES + " or " + BYTES);
         }
         int limit = request.limit();
-        return fastest.askAll(new Question(by, limit))
+        return fastest.askLiving(new Question(by, limit))
                 .thenApply(answers -> new PublisherPage(
                         top(
                                 by,

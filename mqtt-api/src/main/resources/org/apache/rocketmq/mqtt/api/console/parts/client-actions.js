@@ -14,7 +14,7 @@ export function clientActions({ id, state, persistent }) {
   const isConnected = state === 'connected';
   const hasSession = isConnected || persistent;
   const buttons = [
-    isConnected && offers('disconnectClient') && html`<button @click=${(event) => disconnect(id, event)}>${t('client.disconnect')}</button>`,
+    isConnected && offers('disconnectClient') && html`<button @click=${() => disconnect(id)}>${t('client.disconnect')}</button>`,
     offers('ban') && html`<button @click=${() => ban('client', id)}>${t('client.ban')}</button>`,
     persistent && offers('movePosition') && html`<button @click=${() => skip(id)}>${t('client.skip')}</button>`,
     hasSession && offers('forgetClient') && html`<button @click=${() => forget(id)}>${t('client.forget')}</button>`,
@@ -22,17 +22,14 @@ export function clientActions({ id, state, persistent }) {
     hasSession && offers('publish') && html`<a class="button" href=${link('publish', { client: id })}>${t('client.send')}</a>`,
   ].filter(Boolean);
   if (buttons.length === 0) return nothing;
-  const needsReason = isConnected && offers('disconnectClient');
-  return html`<div class="actions">
-    ${buttons} ${needsReason ? html`<label>${t('client.disconnect.reason')} <input name="reason" maxlength="200" autocomplete="off" /></label>` : nothing}
-  </div>`;
+  return html`<div class="actions">${buttons}</div>`;
 }
 
-/** Without a question: the client may connect again at once. */
-function disconnect(id, event) {
-  const reason = event.target.parentElement.querySelector('[name=reason]').value;
-  return act(
-    () => call('disconnectClient', { id, reason }),
+async function disconnect(id) {
+  const answer = await confirm({ title: t('client.disconnect.title', { id }), text: t('client.disconnect.text'), action: t('disconnect.action') });
+  if (!answer) return;
+  await act(
+    () => call('disconnectClient', { id, reason: answer.reason }),
     () => ({ text: t('client.disconnected', { id }) }),
   );
 }

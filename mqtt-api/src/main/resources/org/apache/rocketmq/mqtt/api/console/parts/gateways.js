@@ -25,10 +25,9 @@ export function gatewayTable(gateways) {
   return table({ caption: t('overview.gateways.caption'), columns, items: gateways, empty: t('overview.gateways.none') });
 }
 
-function stateOf({ state, reason, problems = [] }) {
-  const isReady = state === 'ready';
-  return html`<span class="state ${isReady ? 'ok' : 'warning'}">${word('gatewayState', state)}</span>
-    ${[reason, ...problems].filter(Boolean).map((text) => html`<div>${text}</div>`)}`;
+/** The reason is among the findings above the table. */
+function stateOf({ state }) {
+  return html`<span class="state ${state === 'ready' ? 'ok' : 'warning'}">${word('gatewayState', state)}</span>`;
 }
 
 function drainButton(gateway, all) {

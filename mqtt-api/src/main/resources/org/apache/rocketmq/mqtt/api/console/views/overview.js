@@ -3,10 +3,10 @@ import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { number } from '../core/format.js';
 import { link } from '../core/route.js';
-import { t } from '../core/texts.js';
+import { t, word } from '../core/texts.js';
 import { gatewayTable } from '../parts/gateways.js';
 import { loadTop, needsAttention, topLists, topTable } from '../parts/top-lists.js';
-import { unreachedNote, verdict } from '../parts/verdict.js';
+import { verdict } from '../parts/verdict.js';
 
 const SHOWN = 5;
 
@@ -25,7 +25,7 @@ export const overview = {
   },
   render({ cluster, tops, rates }) {
     return html`
-      ${verdict(findings(cluster, tops))} ${unreachedNote(cluster.unreached)}
+      ${verdict(findings(cluster, tops))}
       <dl class="figures">
         ${figure('connected', cluster.connected)} ${figure('sessions', cluster.sessions)} ${figure('retained', cluster.retained)}
         ${figure('received', rates.received)} ${figure('sent', rates.sent)}
@@ -53,7 +53,24 @@ function onlyAlarming(page, list) {
 function findings({ verdict: judgement, problems }, tops) {
   if (judgement === 'ok' && tops.some(({ page }) => page.items?.length > 0)) return [{ severity: 'warning', text: t('overview.clients') }];
   if (problems.length === 0) return [{ severity: judgement, text: t(`overview.${judgement}`) }];
-  return problems.map(({ severity, text, gateway }) => ({ severity, text, advice: gateway && t('overview.on', { gateway }) }));
+  return [...grouped(problems, ({ kind }) => kind).values()].map((same) => ({
+    severity: same[0].severity,
+    text: word('trouble', same[0].kind),
+    advice: [...grouped(same, ({ text }) => text)].map(([text, reports]) => detail(text, reports)),
+  }));
+}
+
+/** All gateways report the same problem of a broker, so it is shown once. The text is that of their logs. */
+function detail(text, reports) {
+  const gateways = reports.map(({ gateway }) => gateway).filter(Boolean);
+  const where = gateways.length > 1 ? t('overview.onSeveral', { n: gateways.length }) : gateways.map((gateway) => t('overview.on', { gateway }));
+  return html`<span class="detail">${where} <span lang="en">${text}</span></span>`;
+}
+
+function grouped(items, keyOf) {
+  const groups = new Map();
+  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
+  return groups;
 }
 
 /** @param {string} name @param {number | undefined} value */
@@ -72,8 +89,9 @@ function ratesSince(former, cluster) {
   return { received: rate('mqtt_publish_in_total'), sent: rate('mqtt_deliver_total') };
 }
 
-/** The sum of all gateways; nothing if a gateway or the metric is missing. */
-function total({ gateways, unreached }, metric) {
-  if (unreached.length || gateways.some(({ counters }) => counters?.[metric] === undefined)) return undefined;
+/** The sum of all gateways of the cluster; nothing if a gateway or the metric is missing. */
+function total({ gateways: named, problems }, metric) {
+  const gateways = named.filter(({ name }) => !problems.some(({ kind, gateway }) => kind === 'failed' && gateway === name));
+  if (gateways.some(({ counters }) => counters?.[metric] === undefined)) return undefined;
   return gateways.reduce((sum, { counters }) => sum + counters[metric], 0);
 }
