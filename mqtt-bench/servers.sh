@@ -5,7 +5,8 @@
 
 usage() {
     cat <<'TEXT'
-usage: mqtt-bench/servers.sh FOLDER [--only WORK] [--rounds N]     (mqtt-bench/bench.sh servers --help lists the work)
+usage: mqtt-bench/servers.sh FOLDER [--only WORK] [--rounds N] [--warmup SECONDS]
+       (mqtt-bench/bench.sh servers --help lists the work)
 
 Lets all servers do the same work by turns, one at a time, on free ports of 127.0.0.1. Adds the measurements to those in FOLDER,
 and writes FOLDER/table.md and FOLDER/chart.svg. Maven fetches HiveMQ CE and Moquette from Maven Central into

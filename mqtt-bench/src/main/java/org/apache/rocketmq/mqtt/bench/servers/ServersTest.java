@@ -22,9 +22,6 @@ public record ServersTest(Map<String, Scenario> scenarios) implements Scenario {
     /** After each start, the server does the work so many times. It is cold in the first run and warm in the last. */
     private static final int RUNS = 3;
 
-    /** Of the runs between them. The JVMs of the servers have compiled most of their code by then. */
-    private static final String WARM_UP_SECONDS = "20";
-
     @Override
     public void run(Options options, Report report) throws Exception {
         Results results = new Results(options.folder("results"));
@@ -75,7 +72,7 @@ public record ServersTest(Map<String, Scenario> scenarios) implements Scenario {
                 try {
                     boolean isWarmUp = run > 1 && run < runs;
                     Objects.requireNonNull(scenarios.get(scenario))
-                            .run(Options.of(scenario).parse(isWarmUp ? longer(arguments) : arguments), found);
+                            .run(Options.of(scenario).parse(isWarmUp ? longer(arguments, options) : arguments), found);
                 } catch (IllegalStateException e) {
                     found.fault(e.toString()); // for example, clients cannot connect
                 }
@@ -93,12 +90,12 @@ public record ServersTest(Map<String, Scenario> scenarios) implements Scenario {
         return reports;
     }
 
-    /** The same work for {@link #WARM_UP_SECONDS}, unless its length is given as a number of messages or clients. */
-    private static List<String> longer(List<String> arguments) {
+    /** The same work for the time of the warm-up, unless its length is given as a number of messages or clients. */
+    private static List<String> longer(List<String> arguments, Options options) {
         List<String> longer = new ArrayList<>(arguments);
         int seconds = longer.indexOf("--seconds");
         if (seconds >= 0) {
-            longer.set(seconds + 1, WARM_UP_SECONDS);
+            longer.set(seconds + 1, options.get("warmup"));
         }
         return longer;
     }
