@@ -167,7 +167,7 @@ final class EventPublisherTest {
                     .orElseThrow();
             assertThat(JsonParser.parseString(connected.payload().utf8())).isEqualTo(JsonParser.parseString("""
                             {"clientid":"a/b+c","username":"user","ipaddress":"192.0.2.1","sockport":1883,"protocol":"mqtt",
-                            "proto_name":"MQTT","proto_ver":5,"connected_at":1700000000000,"ts":1700000000000,"epoch":7,
+                            "proto_name":"MQTT","proto_ver":5,"connected_at":1700000000000,"ts":1700000000000,"epoch":7,"sequence":1,
                             "keepalive":60,"clean_start":true,"expiry_interval":300}"""));
             assertThat(device.received()).as("a wildcard shows no clients").isEmpty();
             operator.close();
@@ -198,10 +198,10 @@ final class EventPublisherTest {
 
             awaitEvents(
                     subscribed,
-                    "username:ann,topic:'a/+',subopts:{qos:1,nl:0,rap:0}",
-                    "username:ann,topic:b,subopts:{qos:0,nl:1,rap:0}");
-            awaitEvents(unsubscribed, "username:ann,topic:'a/+'");
-            awaitEvents(dead, "topic:'a/1',qos:1,reason:late");
+                    "sequence:11,username:ann,topic:'a/+',subopts:{qos:1,nl:0,rap:0}",
+                    "sequence:11,username:ann,topic:b,subopts:{qos:0,nl:1,rap:0}");
+            awaitEvents(unsubscribed, "sequence:12,username:ann,topic:'a/+'");
+            awaitEvents(dead, "sequence:14,topic:'a/1',qos:1,reason:late");
             publisher.add(Events.connected("pump", 15));
             await().atMost(30, SECONDS)
                     .untilAsserted(() -> assertThat(all.received())

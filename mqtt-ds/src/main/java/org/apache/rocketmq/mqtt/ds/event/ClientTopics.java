@@ -191,6 +191,7 @@ final class ClientTopics implements EventSink, RouteListener {
         json.addProperty("topic", topic);
         json.addProperty("ts", event.atMillis());
         json.addProperty("epoch", event.epoch());
+        json.addProperty("sequence", event.sequence());
         return json;
     }
 
@@ -221,6 +222,7 @@ final class ClientTopics implements EventSink, RouteListener {
         json.addProperty("connected_at", connection.connectedAtMillis());
         json.addProperty("ts", event.atMillis());
         json.addProperty("epoch", event.epoch());
+        json.addProperty("sequence", event.sequence());
     }
 
     /** The reason as EMQX names it. Reasons that only this gateway has keep their names. */
