@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
@@ -294,7 +295,8 @@ public final class DataServer implements AutoCloseable {
 
     /** Sentences for each broker that is not used. */
     public List<String> awayBrokers() {
-        return cluster.away().stream()
+        return cluster.expected().stream()
+                .filter(Broker::needsAttention)
                 .map(broker -> "broker " + broker + " does not answer, or refuses messages: see the log. If it was"
                         + " removed for good: mqttctl brokers forget " + broker.name())
                 .sorted()

@@ -177,6 +177,7 @@ final class SeveralBrokersTest {
 
         dying.kill();
         assertNamesBrokerB(server.archive().find(id));
+        assertNamesBrokerB(server.archive().lastRetained(new TopicName(atDying)));
         await("the name server has noticed it")
                 .atMost(60, SECONDS)
                 .until(() -> server.brokers().size() == 1);
@@ -187,7 +188,12 @@ final class SeveralBrokersTest {
         assertThat(counted.messages()).isPositive();
         assertThat(counted.isComplete()).isFalse();
 
+        DataServer startedMeanwhile = server(staying);
+        assertNamesBrokerB(startedMeanwhile.archive().find(id));
+        assertThat(startedMeanwhile.awayBrokers()).singleElement().asString().contains("brokers forget broker-b");
+
         assertThat(server.forgetBroker("broker-b")).isTrue();
+        assertThat(server(staying).awayBrokers()).as("after a restart").isEmpty();
         assertThat(get(server.archive().find(id))).isEmpty();
         assertThat(get(server.inspector().waiting(queue, from)).isComplete()).isTrue();
     }

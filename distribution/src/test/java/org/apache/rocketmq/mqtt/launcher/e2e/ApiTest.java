@@ -9,100 +9,27 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3BlockingClient;
 import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The REST API of a gateway, with real clients and a real broker. */
 @Tag(RocketMqUnderTest.ANY)
-final class ApiTest {
-
-    private static final String TOKEN = "token-of-this-test";
-    private static final int PATIENCE_SECONDS = 30;
-
-    private static GatewayUnderTest gateway;
-
-    private final HttpClient http = HttpClient.newHttpClient();
-
-    @BeforeAll
-    static void start() {
-        gateway = GatewayUnderTest.beside(
-                RocketMqUnderTest.nameServer(),
-                Map.of(
-                        "MQTT_ADMIN_TOKEN", TOKEN,
-                        "MQTT_RETRY_INTERVAL_SECONDS", "2",
-                        "MQTT_MAX_RETRY_TIME", "1"));
-    }
-
-    @AfterAll
-    static void stop() {
-        gateway.close();
-    }
-
-    private JsonObject send(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(gateway.adminUri("/api/v1" + path))
-                .header("Authorization", "Bearer " + gateway.localToken())
-                .method(method, BodyPublishers.ofString(body))
-                .build();
-        return JsonParser.parseString(
-                        http.send(request, BodyHandlers.ofString()).body())
-                .getAsJsonObject();
-    }
-
-    private JsonObject get(String path) throws Exception {
-        return send("GET", path, "");
-    }
-
-    private String publish(String topic, String payload) throws Exception {
-        JsonObject published = send("POST", "/publish?topic=" + topic, payload);
-        assertThat(published.has("id")).as("%s", published).isTrue();
-        return published.get("id").getAsString();
-    }
-
-    /** A client with a stored session that subscribes to a topic of QoS 1, and is connected. */
-    private static Mqtt3BlockingClient subscriber(String id, String topic) {
-        Mqtt3BlockingClient client = gateway.hive(id);
-        client.connectWith().cleanSession(false).send();
-        client.subscribeWith().topicFilter(topic).qos(MqttQos.AT_LEAST_ONCE).send();
-        return client;
-    }
-
-    /** Connects the client again until it has received the payload. */
-    private static List<String> receive(Mqtt3BlockingClient client, String last) {
-        List<String> received = new CopyOnWriteArrayList<>();
-        Mqtt3AsyncClient async = client.toAsync();
-        async.publishes(
-                MqttGlobalPublishFilter.ALL,
-                message -> received.add(new String(message.getPayloadAsBytes(), StandardCharsets.UTF_8)));
-        client.connectWith().cleanSession(false).send();
-        await().atMost(PATIENCE_SECONDS, SECONDS).until(() -> received.contains(last));
-        return received;
-    }
-
-    private String verdict(String message, String client) throws Exception {
-        JsonObject delivery = get("/messages/" + message + "/deliveries?client=" + client);
-        assertThat(delivery.has("verdict")).as("%s", delivery).isTrue();
-        return delivery.get("verdict").getAsString();
-    }
+final class ApiTest extends ApiFixture {
 
     @Test
     void showsHowFarAnAbsentClientIsBehindAndWhy() throws Exception {
@@ -396,5 +323,26 @@ final class ApiTest {
                 .method(method, BodyPublishers.ofString(""))
                 .build();
         return http.send(request, BodyHandlers.discarding()).statusCode();
+    }
+
+    @Test
+    void movesAClientToATimeBetweenMessagesThatBrokersReturnOneByOne() throws Exception {
+        String topic = GatewayUnderTest.fresh();
+        String id = "client-" + topic;
+        subscriber(id, topic).disconnect();
+        awaitAway(id);
+        Instant first = storedAt(publish(topic, "x".repeat(300_000)));
+        await().pollDelay(Duration.ZERO).until(() -> Instant.now().isAfter(first.plusMillis(10)));
+        storedAt(publish(topic, "y".repeat(300_000)));
+
+        send("PUT", "/clients/" + id + "/position", "{\"to\":\"" + first.plusMillis(2) + "\"}");
+
+        assertThat(get("/clients/" + id).get("behind").getAsLong()).isEqualTo(1);
+    }
+
+    private Instant storedAt(String message) {
+        JsonObject found = await().atMost(PATIENCE_SECONDS, SECONDS)
+                .until(() -> get("/messages/" + message), answer -> answer.has("storedAt"));
+        return Instant.parse(found.get("storedAt").getAsString());
     }
 }

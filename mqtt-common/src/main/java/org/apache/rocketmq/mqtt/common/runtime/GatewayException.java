@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.runtime;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** A failure of the gateway or of a service that it depends on. Faults of clients are return values, not exceptions. */
@@ -49,6 +50,20 @@ public final class GatewayException extends RuntimeException {
         return cause instanceof GatewayException known
                 ? known
                 : new GatewayException(Category.RETRY, String.valueOf(cause), cause);
+    }
+
+    /** The message of the innermost cause, for operators. Those of the outer ones repeat names of Java classes. */
+    public static String plainText(Throwable fault) {
+        Throwable cause = fault;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        String text = cause.getMessage();
+        return text != null
+                ? text
+                : cause instanceof TimeoutException
+                        ? "time-out"
+                        : cause.getClass().getSimpleName();
     }
 
     /** Whether the other side answered and refused, as opposed to a failed connection. */

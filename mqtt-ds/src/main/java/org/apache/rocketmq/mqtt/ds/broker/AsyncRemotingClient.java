@@ -158,7 +158,7 @@ final class AsyncRemotingClient implements AutoCloseable {
     private static String describe(String server, int code, Throwable cause) {
         return server.equals(NAME_SERVER) && isUnconnected(cause)
                 ? "cannot connect to " + server // the client's own exception would name "null"
-                : "no answer from " + server + " to request " + code + ": " + cause;
+                : "no answer from " + server + " to request " + code + ": " + GatewayException.plainText(cause);
     }
 
     private void reconnectIfDead(String server, @Nullable Throwable fault, long sentNanos) {

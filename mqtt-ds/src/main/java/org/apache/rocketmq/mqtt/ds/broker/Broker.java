@@ -154,9 +154,13 @@ public final class Broker {
         return isLeftOut() && !isForgotten;
     }
 
-    /** Whether the broker is listed, or is down and was not removed. */
-    boolean isExpected() {
-        return isListed() || isAway() || (isMissing() && !isForgotten);
+    boolean isForgotten() {
+        return isForgotten;
+    }
+
+    /** Whether an operator should look after the broker, even if this gateway has never used it. */
+    public boolean needsAttention() {
+        return !isForgotten && (isLeftOut() || !isListed());
     }
 
     /** An operator removed the broker for good, unless the name server lists it again. */

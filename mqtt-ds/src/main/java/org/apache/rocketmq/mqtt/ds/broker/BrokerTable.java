@@ -32,6 +32,9 @@ final class BrokerTable {
         for (String name : store.brokers()) {
             Broker broker = new Broker(name, "", store.find(name));
             broker.listed(Map.of(), false);
+            if (store.isRemoved(name)) {
+                broker.forget();
+            }
             brokers.putIfAbsent(name, broker);
         }
     }

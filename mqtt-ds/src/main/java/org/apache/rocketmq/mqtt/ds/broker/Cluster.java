@@ -210,6 +210,7 @@ public final class Cluster implements AutoCloseable {
                     broker + " is listed by the name server (expected: a broker that was removed)");
         }
         broker.forget();
+        commitLogs.save();
         LOG.info("broker={} was removed for good", broker);
         return true;
     }
@@ -227,7 +228,7 @@ public final class Cluster implements AutoCloseable {
 
     /** The brokers without which an answer to an operator is not complete, including those that are down. */
     public Collection<Broker> expected() {
-        return brokers.all().stream().filter(Broker::isExpected).toList();
+        return brokers.all().stream().filter(broker -> !broker.isForgotten()).toList();
     }
 
     /** A broker by its name, even if it is down; null if the name server never listed it since the gateway started. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,11 +30,15 @@ final class CommitLogStateStore {
     private static final String MARK = "/mark";
     private static final String FIRST_MARK = "/first";
 
+    /** Exists while a broker is removed for good. */
+    private static final String REMOVED = "/removed";
+
     /** The expected value of a bookmark that does not exist. */
     private static final long ABSENT = -1;
 
     private final Bookmarks bookmarks;
     private final Map<String, CommitLogState> stored = new ConcurrentHashMap<>(); // as last read or written
+    private final Set<String> removed = ConcurrentHashMap.newKeySet(); // as loaded or last written by this node
     private volatile boolean hadEarlierRun;
 
     CommitLogStateStore(Bookmarks bookmarks) {
@@ -42,11 +47,16 @@ final class CommitLogStateStore {
 
     /** To be completed before the first request to a broker. */
     CompletionStage<Void> load() {
-        return read(PREFIX).thenAccept(done -> hadEarlierRun = !stored.isEmpty());
+        return read(PREFIX).thenAccept(found -> {
+            hadEarlierRun = !stored.isEmpty();
+            stored.keySet().stream()
+                    .filter(name -> found.containsKey(PREFIX + name + REMOVED))
+                    .forEach(removed::add);
+        });
     }
 
-    private CompletionStage<Void> read(String prefix) {
-        return bookmarks.load(prefix).thenAccept(found -> {
+    private CompletionStage<Map<String, Long>> read(String prefix) {
+        return bookmarks.load(prefix).thenApply(found -> {
             for (String key : found.keySet()) {
                 if (key.endsWith(GENERATION)) {
                     String name = key.substring(PREFIX.length(), key.length() - GENERATION.length());
@@ -57,6 +67,7 @@ final class CommitLogStateStore {
                     }
                 }
             }
+            return found;
         });
     }
 
@@ -80,6 +91,10 @@ final class CommitLogStateStore {
 
     boolean hadEarlierRun() {
         return hadEarlierRun;
+    }
+
+    boolean isRemoved(String broker) {
+        return removed.contains(broker);
     }
 
     List<String> brokers() {
@@ -137,6 +152,9 @@ final class CommitLogStateStore {
         List<Broker> outdated = new CopyOnWriteArrayList<>();
         List<CompletionStage<Void>> writes = new ArrayList<>();
         for (Broker broker : brokers) {
+            if (broker.isForgotten() != isRemoved(broker.name())) {
+                writes.add(writeRemoved(broker.name(), broker.isForgotten()));
+            }
             CommitLogState now = broker.commitLog();
             if (now != null && isNewer(now, stored.get(broker.name()))) {
                 writes.add(write(broker, now).thenAccept(done -> {
@@ -147,6 +165,18 @@ final class CommitLogStateStore {
             }
         }
         return Stages.all(writes).thenApply(done -> List.copyOf(outdated));
+    }
+
+    private CompletionStage<Void> writeRemoved(String broker, boolean isRemoved) {
+        return bookmarks
+                .saveIf(Map.of(), Map.of(PREFIX + broker + REMOVED, isRemoved ? 1 : ABSENT))
+                .thenAccept(done -> {
+                    if (isRemoved) {
+                        removed.add(broker);
+                    } else {
+                        removed.remove(broker);
+                    }
+                });
     }
 
     private static boolean isNewer(CommitLogState state, @Nullable CommitLogState than) {

@@ -67,6 +67,12 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
         return count == 0 ? null : writable.get(first + Math.floorMod(spread(hash), count));
     }
 
+    /** Like {@link #queueAt}, but also finds the queue on a broker that has become read-only. */
+    public @Nullable QueueAddress usedAt(Broker broker, int hash) {
+        QueueAddress written = queueAt(broker, hash);
+        return written == null ? new TopicQueues(readable, readable).queueAt(broker, hash) : written;
+    }
+
     /** Mixes the high bits in: the string hashes of similar topics differ only in the low bits. */
     private static int spread(int hash) {
         int h = hash * 0x9E3779B9;

@@ -4,9 +4,11 @@ package org.apache.rocketmq.mqtt.ds.inspect;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a broker for an operator. If the broker is down, the failure names it in plain words. */
@@ -21,6 +23,21 @@ final class BrokerQuestion {
         return question.get().exceptionally(fault -> {
             GatewayException why = GatewayException.of(fault);
             throw why.isRemoteRefusal() ? why : noAnswer(broker, why);
+        });
+    }
+
+    /** Asks the master, since the known mark may be before messages that other gateways have stored. */
+    static CompletionStage<Long> logEnd(Cluster cluster, Broker broker) {
+        if (!broker.hasMaster()) {
+            return CompletableFuture.failedStage(noAnswer(broker, null));
+        }
+        long askedAtNanos = System.nanoTime();
+        return cluster.commitLogs().refresh(broker).thenApply(done -> {
+            long end = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
+            if (end == StartPoint.UNKNOWN) {
+                throw noAnswer(broker, null);
+            }
+            return end;
         });
     }
 

@@ -30,6 +30,8 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     /** Bytes of the payloads that are read from one queue. The oldest messages are left out. */
     private static final long MOST_BYTES = 8 << 20;
 
+    private static final int PULLED_IN_SEARCH = 16;
+
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
         return sum(broker -> waiting(broker, queue, from));
@@ -94,25 +96,12 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
             QueueAddress address = QueueAddress.ofLightQueue(broker, queue.value());
             all = all.thenCombine(
                     BrokerQuestion.ask(
-                            broker, () -> logEnd(broker).thenCompose(logEnd -> positionAt(address, millis, logEnd))),
+                            broker,
+                            () -> BrokerQuestion.logEnd(cluster, broker)
+                                    .thenCompose(logEnd -> positionAt(address, millis, logEnd))),
                     (start, position) -> start.with(broker.name(), position));
         }
         return all;
-    }
-
-    /** Asks the master, since the known mark may be before messages that other gateways have stored. */
-    private CompletionStage<Long> logEnd(Broker broker) {
-        if (!broker.hasMaster() && broker.isKnown()) {
-            return CompletableFuture.completedStage(broker.mark());
-        }
-        long askedAtNanos = System.nanoTime();
-        return cluster.commitLogs().refresh(broker).thenApply(done -> {
-            long end = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
-            if (end == StartPoint.UNKNOWN) {
-                throw BrokerQuestion.noAnswer(broker, null);
-            }
-            return end;
-        });
     }
 
     /** @param logEnd the result if there is no such message. It is from before the search, so it skips no new one */
@@ -120,18 +109,31 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         if (millis == Long.MAX_VALUE) {
             return CompletableFuture.completedStage(logEnd);
         }
+        // RocketMQ 4.9 finds the nearest message, or any one of the same millisecond.
+        long before = Math.max(1, millis) - 1;
         BrokerCalls calls = cluster.calls();
         return calls.maxOffsetIfExists(queue)
                 .thenCompose(end -> end.orElse(0L) == 0
                         ? CompletableFuture.completedStage(logEnd)
-                        : calls.offsetByTime(queue, millis)
-                                .thenCompose(offset -> calls.pull(queue, PullFilter.ALL, offset, 2, 0))
-                                .thenApply(pulled -> pulled.messages().stream()
-                                        .filter(message ->
-                                                message.getStoreTimestamp() >= millis) // may begin one too early
-                                        .findFirst()
-                                        .map(message -> queue.broker().positionOf(message.getCommitLogOffset()))
-                                        .orElse(logEnd)));
+                        : calls.offsetByTime(queue, before)
+                                .thenCompose(offset -> firstSince(queue, offset, millis, logEnd)));
+    }
+
+    /** Reads on until a message is late enough. A broker may return only one large message at a time. */
+    private CompletionStage<Long> firstSince(QueueAddress queue, long offset, long millis, long logEnd) {
+        return cluster.calls()
+                .pull(queue, PullFilter.ALL, offset, PULLED_IN_SEARCH, 0)
+                .thenCompose(pulled -> {
+                    for (MessageExt message : pulled.messages()) {
+                        if (message.getStoreTimestamp() >= millis) {
+                            return CompletableFuture.completedStage(
+                                    queue.broker().positionOf(message.getCommitLogOffset()));
+                        }
+                    }
+                    return pulled.next() > offset && pulled.next() < pulled.max()
+                            ? firstSince(queue, pulled.next(), millis, logEnd)
+                            : CompletableFuture.completedStage(logEnd);
+                });
     }
 
     @Override

@@ -43,19 +43,24 @@ record RetainedSearch(Cluster cluster, ParentTopics parents) {
     private CompletionStage<Optional<Message>> find(TopicName topic, TopicQueues queues) {
         CompletionStage<List<Candidate>> all = CompletableFuture.completedStage(new ArrayList<>());
         for (Broker broker : cluster.expected()) { // one that is down may have a later message than the others
-            QueueAddress queue = queues.queueAt(broker, topic.value().hashCode());
-            all = all.thenCompose(found -> BrokerQuestion.ask(
-                    broker,
-                    () -> queue == null ? CompletableFuture.completedStage(found) : search(topic, queue, found)));
+            all = all.thenCompose(found -> BrokerQuestion.ask(broker, () -> search(topic, queues, broker, found)));
         }
         return all.thenApply(found -> found.stream().findFirst().map(Candidate::message));
     }
 
-    private CompletionStage<List<Candidate>> search(TopicName topic, QueueAddress queue, List<Candidate> found) {
-        return cluster.calls()
-                .maxOffset(queue)
-                .thenCompose(
-                        end -> search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found));
+    private CompletionStage<List<Candidate>> search(
+            TopicName topic, TopicQueues queues, Broker broker, List<Candidate> found) {
+        if (!broker.hasMaster()) { // its slave may lack the latest message
+            return CompletableFuture.failedStage(BrokerQuestion.noAnswer(broker, null));
+        }
+        QueueAddress queue = queues.usedAt(broker, topic.value().hashCode());
+        // The name server drops the queues of a dead broker before this gateway knows of its end.
+        return queue == null
+                ? BrokerQuestion.logEnd(cluster, broker).thenApply(answered -> found)
+                : cluster.calls()
+                        .maxOffset(queue)
+                        .thenCompose(end ->
+                                search(topic, queue, Math.max(0, end - MessageArchive.RETAINED_SEARCHED), end, found));
     }
 
     /** The others would only use memory. */
