@@ -116,6 +116,8 @@ final class ClientsTest extends TwoGateways {
         assertThat(overview.getAsJsonArray("problems").toString()).contains("\"failed\"", "crashed", "two");
         assertThat(get("/gateways/two", "Gateway").get("state").getAsString()).isEqualTo("unreached");
         assertThat(one.send("GET", "/clients/car-2/events", "").body()).contains("crashed");
+        assertThat(one.send("DELETE", "/tokens/mistyped", "").statusCode()).isEqualTo(404);
+        assertThat(one.send("GET", "/traces/mistyped", "").statusCode()).isEqualTo(404);
         assertThat(get("/clients?user=bob", "ClientPage").getAsJsonArray("unreached"))
                 .isEmpty();
 
@@ -134,12 +136,14 @@ final class ClientsTest extends TwoGateways {
     }
 
     @Test
-    void tellsTheGatewayOfAClientBeforeItChangesTheSession() throws Exception {
+    void theGatewayOfAClientChangesItsSessionIfItAnswers() throws Exception {
         checked(one.send("PUT", "/clients/car-2/position", "{\"to\":\"now\"}"), "Changed");
-        checked(one.send("DELETE", "/clients/car-1", ""), "Changed");
+        assertThat(two.clients.changed).containsExactly("car-2");
+        assertThat(one.clients.changed).isEmpty();
 
-        assertThat(two.clients.changesExpected).containsExactly("car-2");
-        assertThat(one.clients.changesExpected).containsExactly("car-1");
+        cluster.cut("one", "two");
+        checked(one.send("DELETE", "/clients/car-2", ""), "Changed");
+        assertThat(one.clients.changed).containsExactly("car-2");
     }
 
     @Test

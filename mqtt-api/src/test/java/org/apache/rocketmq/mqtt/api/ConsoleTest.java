@@ -247,7 +247,7 @@ final class ConsoleTest {
                 .contains("5 connections in 10 minutes")
                 .doesNotContain("sensor");
         show("#/client?id=lost");
-        browser.await("[role=status]", "It connected 5 times in 10 minutes");
+        browser.await("[role=status]", "It connected at least 5 times in 10 minutes");
         show("#/client?id=sensor");
         browser.await("[role=status]", "Not connected for");
         assertThat(browser.run("return document.querySelector('main [role=status]').textContent")

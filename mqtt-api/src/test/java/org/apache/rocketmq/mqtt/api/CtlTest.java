@@ -85,6 +85,22 @@ final class CtlTest {
     }
 
     @Test
+    void statusTellsEachProblemOnce(@TempDir Path other) {
+        cluster.join("three");
+        cluster.kill("three");
+        try (TestGateway second = new TestGateway(cluster.join("two"), new FakeDirectory(), other)) {
+            gateway.problems = List.of("broker=a is slow");
+            second.problems = List.of("broker=a is slow");
+
+            assertThat(run("status")).isZero();
+        }
+        assertThat(printed() + messages.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("broker=a is slow")
+                .containsOnlyOnce("crashed")
+                .contains("one, two");
+    }
+
+    @Test
     void statusCountsDevicesThatReconnectConstantlyButNotThoseThatLeaveProperly() {
         gateway.reportConnections("sensor", 6, "disconnect");
         assertThat(run("status")).isZero();

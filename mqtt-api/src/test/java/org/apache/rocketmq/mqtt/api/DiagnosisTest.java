@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -252,6 +253,21 @@ final class DiagnosisTest {
         move("moved", 2);
         store("moved", "a/#", Qos.AT_LEAST_ONCE, 6);
         assertThat(verdict("a.new", "moved")).as("it got the message later").isEqualTo("delivered");
+    }
+
+    @Test
+    void remembersThatAMoveSkippedAMessageInFlight() throws Exception {
+        TopicFilter filter = new TopicFilter("a/#");
+        QueueName queue = gateway.messages.queueOf(filter);
+        Delivery unacknowledged = new Delivery(1, Qos.AT_LEAST_ONCE, false, new Delivery.Queued(queue, "b", 5, 5));
+        directory.store(
+                "stuck",
+                new SessionState(
+                        Map.of(filter, Qos.AT_LEAST_ONCE), Map.of(queue, at(6)), List.of(unacknowledged), Map.of()));
+
+        move("stuck", 9);
+
+        assertThat(verdict("a.new", "stuck")).isEqualTo("skipped");
     }
 
     private void move(String client, long position) throws Exception {

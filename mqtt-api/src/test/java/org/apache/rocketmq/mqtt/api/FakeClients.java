@@ -33,7 +33,9 @@ final class FakeClients implements ConnectedClients {
     final Map<QueueName, StartPoint> moved = new ConcurrentHashMap<>();
     private final TreeMap<String, Boolean> wills = new TreeMap<>();
     final Map<QueueName, QueuePosition> positions = new ConcurrentHashMap<>();
-    final List<String> changesExpected = new CopyOnWriteArrayList<>();
+    /** Clients whose sessions this gateway has moved or deleted. */
+    final List<String> changed = new CopyOnWriteArrayList<>();
+
     volatile SubscriptionOptions options = SubscriptionOptions.NONE;
     /** The one with packet id 1 was sent at second 7. */
     volatile List<Delivery> inflight = List.of();
@@ -132,13 +134,9 @@ final class FakeClients implements ConnectedClients {
     }
 
     @Override
-    public void expectSessionChange(ClientId client) {
-        changesExpected.add(client.value());
-    }
-
-    @Override
     public synchronized CompletionStage<Void> move(
             ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
+        changed.add(client.value());
         moved.putAll(positions);
         return CompletableFuture.completedStage(null);
     }
@@ -146,6 +144,7 @@ final class FakeClients implements ConnectedClients {
     @Override
     public synchronized CompletionStage<Void> forget(ClientId client) {
         connections.remove(client.value());
+        changed.add(client.value());
         directory.forget(client);
         return CompletableFuture.completedStage(null);
     }

@@ -61,6 +61,7 @@ public final class LostGateways {
     /** A gateway has announced its stop, so its end is no failure. */
     synchronized void expectStop(String name) {
         known.stream().filter(node -> node.name().equals(name)).forEach(stopping::add);
+        failedAt.remove(name); // the announcement may be late
     }
 
     /** The gateways that failed recently and have not returned. */

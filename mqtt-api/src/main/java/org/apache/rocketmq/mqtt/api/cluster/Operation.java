@@ -30,8 +30,12 @@ public final class Operation<Q extends Record, A extends Record> {
         this.local = local;
     }
 
-    /** The answers of several gateways, and those that did not answer. */
-    public record Answers<A>(List<A> answers, List<Unreached> unreached) {}
+    /**
+     * The answers of several gateways, and those that did not answer.
+     *
+     * @param hasAllLiving whether only gateways that have left the cluster are unreached
+     */
+    public record Answers<A>(List<A> answers, List<Unreached> unreached, boolean hasAllLiving) {}
 
     /** A gateway that did not answer, and the reason. */
     public record Unreached(String gateway, String reason) {}
@@ -45,12 +49,14 @@ public final class Operation<Q extends Record, A extends Record> {
 
     /** Also names the gateways that have failed recently: what they knew is missing, and they miss a change. */
     public CompletionStage<Answers<A>> askAll(Q question) {
-        return askLiving(question).thenApply(answers -> {
-            Map<String, Unreached> unreached = new TreeMap<>();
-            answers.unreached.forEach(each -> unreached.put(each.gateway, each));
-            calls.lost().failed().forEach(each -> unreached.put(each.gateway, each));
-            return new Answers<>(answers.answers, List.copyOf(unreached.values()));
-        });
+        return askLiving(question).thenApply(this::withFailed);
+    }
+
+    private Answers<A> withFailed(Answers<A> answers) {
+        Map<String, Unreached> unreached = new TreeMap<>();
+        answers.unreached.forEach(each -> unreached.put(each.gateway, each));
+        calls.lost().failed().forEach(each -> unreached.put(each.gateway, each));
+        return new Answers<>(answers.answers, List.copyOf(unreached.values()), answers.hasAllLiving);
     }
 
     /** For questions about connected clients: a gateway that has left the cluster has none. */
@@ -58,15 +64,16 @@ public final class Operation<Q extends Record, A extends Record> {
         return askEach(calls.nodes().living().stream().map(Node::name).toList(), gateway -> question);
     }
 
-    /** Asks all gateways except this one. */
+    /** Like {@link #askAll}, without this gateway. */
     public CompletionStage<Answers<A>> askOthers(Q question) {
         String self = calls.nodes().self();
         return askEach(
-                calls.nodes().living().stream()
-                        .map(Node::name)
-                        .filter(name -> !name.equals(self))
-                        .toList(),
-                gateway -> question);
+                        calls.nodes().living().stream()
+                                .map(Node::name)
+                                .filter(name -> !name.equals(self))
+                                .toList(),
+                        gateway -> question)
+                .thenApply(this::withFailed);
     }
 
     /** Asks several gateways at once, each its own question. Never fails. */
@@ -92,7 +99,7 @@ public final class Operation<Q extends Record, A extends Record> {
                             unreached.add(result.unreached);
                         }
                     }
-                    return new Answers<>(answers, unreached);
+                    return new Answers<>(answers, unreached, unreached.isEmpty());
                 });
     }
 }

@@ -30,7 +30,7 @@ final class Commands {
                     "/gateways",
                     List.of(),
                     List.of("name", "host", "state", "version", "connections", "startedAt", "reason"),
-                    "the live gateways"),
+                    "the gateways, including those that failed recently"),
             Command.show(
                             "gateways drain",
                             List.of("NAME"),

@@ -109,10 +109,12 @@ public final class Ctl {
             }
             return code;
         }
-        warn(answer.body());
+        JsonObject shown =
+                isTable && command.addition() == Command.Addition.ATTENTION ? Summary.of(answer.body()) : answer.body();
+        warn(shown);
         if (isTable) {
             Printer printer = new Printer(out);
-            printer.object(answer.body());
+            printer.object(shown);
             switch (command.addition()) {
                 case NONE, OTHER_GATEWAYS -> {}
                 case ATTENTION -> new Attention(api).print(printer);

@@ -115,7 +115,7 @@ final class AccessResource {
         String name = request.path("name");
         return delete.askAll(new Name(name)).thenApply(answers -> {
             boolean existed = answers.answers().stream().anyMatch(Done::existed);
-            if (!existed && answers.unreached().isEmpty()) {
+            if (!existed && answers.hasAllLiving()) {
                 throw new ApiException(
                         ApiException.Code.NOT_FOUND, "token: " + name + " (expected: the name of one in /tokens)");
             }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
@@ -13,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Search;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -33,7 +31,6 @@ final class ClientOperations {
     final Operation<Most, Connections> behind;
     final Operation<TopicRequest, Subscribers> subscribers;
 
-    private final Operation<Ids, Ids> announceChange;
     private final Supplier<ConnectedClients> clients;
     private final String gateway;
     private final InflightReader inflight;
@@ -81,22 +78,6 @@ final class ClientOperations {
                 Connections.class,
                 request -> connections(clients.get().behind(request.most())));
         subscribers = calls.define("clients.subscribers", TopicRequest.class, Subscribers.class, this::subscribers);
-        announceChange = calls.define("clients.change", Ids.class, Ids.class, request -> {
-            request.ids().forEach(id -> clients.get().expectSessionChange(new ClientId(id)));
-            return CompletableFuture.completedStage(request);
-        });
-    }
-
-    /**
-     * Changes a session from this gateway. The gateway of the client is told first, so that it reports the true reason for
-     * the end of the connection. The change does not depend on its answer.
-     */
-    CompletionStage<Void> changeSession(
-            ClientDirectory.Entry entry, Function<ConnectedClients, CompletionStage<Void>> change) {
-        Ids client = new Ids(List.of(entry.client().value()));
-        return announceChange
-                .askEach(entry.node() == null ? List.of() : List.of(entry.node()), name -> client)
-                .thenCompose(answers -> change.apply(clients.get()));
     }
 
     private CompletionStage<Connections> find(Ids request) {

@@ -23,7 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One client: its connection, subscriptions and waiting messages; disconnecting it and deleting its session. */
 record ClientResource(
-        ClientDirectory directory, ClientOperations operations, Backlog backlog, InflightReader inflight) {
+        ClientDirectory directory,
+        ClientOperations operations,
+        SessionChanges changes,
+        Backlog backlog,
+        InflightReader inflight) {
 
     /**
      * Everything about a client.
@@ -165,12 +169,10 @@ record ClientResource(
         });
     }
 
-    /** Any gateway can do this: its claim ends the connection to another one. */
     private CompletionStage<Changed> forget(Request request) {
         return find(id(request)).thenCompose(found -> {
             ClientDirectory.Entry entry = found.entry();
-            return operations
-                    .changeSession(entry, here -> here.forget(entry.client()))
+            return changes.delete(entry)
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, entry.isStored()));
         });
     }

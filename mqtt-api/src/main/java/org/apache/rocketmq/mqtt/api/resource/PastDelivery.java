@@ -91,7 +91,8 @@ record PastDelivery(Found message, Evidence evidence) {
         if (move != null && move.isSkipped()) {
             return match.is(
                     Verdict.SKIPPED,
-                    "An operator moved the client behind the message at " + move.at() + ", when it still waited.");
+                    "An operator moved the client behind the message at " + move.at()
+                            + ", before an acknowledgement was stored.");
         }
         Omission why = evidence.omissions().get(queue);
         if (why == null) {

@@ -46,15 +46,16 @@ record PositionResource(ClientResource clients, PositionMoves moves) {
         long millis = to.equals(NOW) ? Long.MAX_VALUE : time(to).toEpochMilli();
         return clients.find(ClientResource.id(request)).thenCompose(found -> {
             Entry entry = found.entry();
-            if (!entry.isStored()) {
+            if (!entry.isStored() || entry.expirySeconds() == 0) { // the move would end it
                 throw new ApiException(
-                        ApiException.Code.CONFLICT, "client: " + entry.client() + " (expected: one with a session)");
+                        ApiException.Code.CONFLICT,
+                        "client: " + entry.client()
+                                + " (expected: one with a session that continues after its connection)");
             }
             return positions(found, millis)
-                    .thenCompose(positions -> clients.operations()
-                            .changeSession(entry, here -> here.move(entry.client(), positions, entry.expirySeconds()))
-                            .thenAccept(done ->
-                                    moves.add(entry.client(), found.state().positions(), positions)))
+                    .thenCompose(positions -> clients.changes()
+                            .move(entry, positions)
+                            .thenAccept(done -> moves.add(entry.client(), found.state(), positions)))
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, true));
         });
     }

@@ -20,8 +20,12 @@ public final class Resources {
         routes.addAll(new ClusterResource(ports, calls).routes());
         routes.addAll(new BrokerResource(ports.forgetBroker(), calls).routes());
         routes.addAll(new ClientList(ports.directory(), operations).routes());
-        ClientResource clients =
-                new ClientResource(ports.directory(), operations, backlog, new InflightReader(ports.queues()));
+        ClientResource clients = new ClientResource(
+                ports.directory(),
+                operations,
+                new SessionChanges(calls, ports.clients()),
+                backlog,
+                new InflightReader(ports.queues()));
         routes.addAll(clients.routes());
         routes.addAll(new PositionResource(clients, ports.history().moves()).routes());
         ApiPorts.Messages messages = ports.messages();

@@ -161,7 +161,7 @@ final class TraceResource {
         int most = Math.min(request.limit(), MAX_STEPS);
         return read.askAll(new Question(name, request.query("after"), most)).thenApply(answers -> {
             ShownTrace trace = sum(answers).get(name);
-            if (trace == null && !answers.unreached().isEmpty()) {
+            if (trace == null && !answers.hasAllLiving()) {
                 throw new ApiException(
                         ApiException.Code.UNAVAILABLE,
                         "trace: " + name + " (expected: an answer of "
@@ -205,7 +205,7 @@ final class TraceResource {
     private CompletionStage<DeletedTrace> delete(Request request) {
         String name = request.path("name");
         return delete.askAll(new Name(name)).thenApply(answers -> {
-            if (answers.unreached().isEmpty() && answers.answers().stream().noneMatch(Done::existed)) {
+            if (answers.hasAllLiving() && answers.answers().stream().noneMatch(Done::existed)) {
                 throw unknown(name);
             }
             return new DeletedTrace(name, answers.unreached());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,19 @@ public record Delivery(int packetId, Qos qos, boolean released, Source source) {
 
     public Delivery release() {
         return new Delivery(packetId, qos, true, source);
+    }
+
+    /**
+     * Whether the message is given up when an operator moves the session to these positions. One of QoS 2 is not: the
+     * client may keep its packet id until it gets PUBREL [MQTT-4.3.3-2].
+     */
+    public boolean isSkippedBy(Map<QueueName, StartPoint> positions) {
+        return qos == Qos.AT_LEAST_ONCE
+                && source instanceof Queued queued
+                && queued.place
+                        < positions
+                                .getOrDefault(queued.queue, StartPoint.EARLIEST)
+                                .at(queued.broker);
     }
 
     /** Where to read a message that must be sent again. */

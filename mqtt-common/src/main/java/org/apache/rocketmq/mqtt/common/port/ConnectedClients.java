@@ -56,15 +56,12 @@ public interface ConnectedClients {
     /** Closes all connections at the rate of a stop, also new ones, until {@code isWanted} returns false. */
     void drain(BooleanSupplier isWanted);
 
-    /** A node is about to call {@link #forget} or {@link #move}. The end of the connection is then no takeover. */
-    default void expectSessionChange(ClientId client) {}
-
-    /** Closes the connection of a client to any node, and deletes its session. */
+    /** Closes the connection of a client, and deletes its session. Another node reports this as a takeover. */
     CompletionStage<Void> forget(ClientId client);
 
     /**
-     * Moves the positions of a stored session. This ends the client's connection to any node, and a will that waits for
-     * its delay.
+     * Moves the positions of a stored session. This ends the client's connection as {@link #forget} does, and a will that
+     * waits for its delay. Messages of QoS 1 in flight before the new positions are not sent again.
      *
      * @param expirySeconds how long the session is kept, as before
      */

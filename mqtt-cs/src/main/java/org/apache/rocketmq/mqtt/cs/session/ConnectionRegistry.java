@@ -49,8 +49,8 @@ public final class ConnectionRegistry {
         private final CompletableFuture<List<SessionChange>> closed = new CompletableFuture<>();
         /** The client's new connection, if it ended this one; the gateway is empty if it is this one. */
         volatile @Nullable Successor successor;
-        /** Whether the next claim of the client is that of an operator. */
-        volatile boolean expectsSessionChange;
+        /** Until then, a claim of the client counts as that of an operator. In milliseconds since 1970. */
+        volatile long sessionChangeUntilMillis;
 
         private ConnectionSlot(
                 Claim claim,

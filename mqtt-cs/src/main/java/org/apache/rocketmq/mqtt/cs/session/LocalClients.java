@@ -201,14 +201,6 @@ public final class LocalClients implements ConnectedClients {
     }
 
     @Override
-    public void expectSessionChange(ClientId client) {
-        ConnectionSlot slot = node.registry().find(client);
-        if (slot != null) {
-            slot.expectsSessionChange = true;
-        }
-    }
-
-    @Override
     public CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
         return new SessionEditor(node, loop).move(client, positions, expirySeconds);
     }

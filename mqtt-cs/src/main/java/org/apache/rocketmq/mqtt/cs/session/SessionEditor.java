@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 
 /**
  * Changes a session for an operator. It claims the client, which fences its connection to any node, and gives the claim
@@ -32,46 +34,74 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
 
     /** A clean claim deletes the session. */
     CompletionStage<Void> delete(ClientId client) {
-        return claim(new ClaimRequest(client, true, 0, null, Map.of())).thenCompose(this::release);
+        return claim(new ClaimRequest(client, true, 0, null, Map.of()))
+                .thenCompose(claimed -> release(claimed, List.of()));
     }
 
+    /** Fails with REFUSED if the client has no session. */
     CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
+        return move(new ClaimRequest(client, false, expirySeconds, null, Map.of()), positions, ATTEMPTS);
+    }
+
+    private CompletionStage<Void> move(ClaimRequest request, Map<QueueName, StartPoint> positions, int attempts) {
+        return claim(request).thenCompose(claimed -> {
+            if (!claimed.isPresent()) { // it has just ended, and the claim has created an empty one
+                return release(claimed, List.of(new SessionChange.ExpiresAfter(0)))
+                        .thenCompose(released -> failed(Category.REFUSED, request, "it has ended"));
+            }
+            return writeAndRelease(claimed, moves(claimed, positions)).exceptionallyCompose(fault -> {
+                GatewayException why = GatewayException.of(fault);
+                if (why.category() != Category.REFUSED) {
+                    return CompletableFuture.failedStage(why);
+                }
+                // The client has connected between the claim and the write.
+                return attempts > 1
+                        ? move(request, positions, attempts - 1)
+                        : failed(Category.RETRY, request, "the client connects again and again; ban it first");
+            });
+        });
+    }
+
+    private static CompletionStage<Void> failed(Category category, ClaimRequest request, String why) {
+        return CompletableFuture.failedStage(
+                new GatewayException(category, "the session of " + request.client() + " was not moved: " + why));
+    }
+
+    /** A position in a queue that the session has left would be the start of a later subscription. */
+    private static List<SessionChange> moves(Claimed claimed, Map<QueueName, StartPoint> positions) {
         List<SessionChange> changes = new ArrayList<>();
-        positions.forEach((queue, to) ->
-                to.marks().forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark))));
-        return change(new ClaimRequest(client, false, expirySeconds, null, Map.of()), changes, ATTEMPTS);
+        positions.forEach((queue, to) -> {
+            if (claimed.state().positions().containsKey(queue)) {
+                to.marks().forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark)));
+            }
+        });
+        for (Delivery delivery : claimed.state().inflight()) {
+            if (delivery.isSkippedBy(positions)) {
+                changes.add(new SessionChange.Completed(delivery.packetId()));
+            }
+        }
+        return changes;
     }
 
-    /** A client that connects between the claim and the write fences the write, so it is tried again. */
-    private CompletionStage<Void> change(ClaimRequest request, List<SessionChange> changes, int attempts) {
-        return claim(request)
-                .thenCompose(claimed -> writeAndRelease(claimed, changes))
-                .exceptionallyCompose(fault -> {
-                    if (GatewayException.of(fault).category() != Category.REFUSED) {
-                        return CompletableFuture.failedStage(fault);
-                    }
-                    return attempts > 1
-                            ? change(request, changes, attempts - 1)
-                            : CompletableFuture.failedStage(new GatewayException(
-                                    Category.RETRY,
-                                    "the session of " + request.client() + " was not changed: "
-                                            + GatewayException.of(fault).getMessage(),
-                                    fault));
-                });
-    }
-
+    /** Changes that go with the release would be dropped without an error after a later claim. */
     private CompletionStage<Void> writeAndRelease(Claimed claimed, List<SessionChange> changes) {
         CompletionStage<Void> written = PortCall.invoke(() -> sessions().write(claimed.claim(), changes));
         return written.handle((done, fault) -> claimed)
-                .thenCompose(this::release)
+                .thenCompose(same -> release(claimed, List.of()))
                 .thenCompose(released -> written);
     }
 
     private CompletionStage<Claimed> claim(ClaimRequest request) {
+        ConnectionSlot slot = node.registry().find(request.client());
+        if (slot != null) {
+            slot.sessionChangeUntilMillis = System.currentTimeMillis()
+                    + node.settings().metadataTimeout().toMillis();
+        }
         return PortCall.invoke(() -> sessions().claim(request));
     }
 
-    private CompletionStage<Void> release(Claimed claimed) {
+    /** Closes the connection only now, so that a client that returns at once finds the changed session. */
+    private CompletionStage<Void> release(Claimed claimed, List<SessionChange> last) {
         CompletionStage<Void> unusedHere = node.registry().disconnectOlder(claimed.claim(), "");
         CompletionStage<Void> unusedElsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
         if (claimed.overtaken() != null) {
@@ -81,7 +111,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                 .add(
                         "claim of " + claimed.claim().client(),
                         () -> Retry.untilDone(
-                                loop, LONGEST_PAUSE, failures -> sessions().release(claimed.claim(), List.of())));
+                                loop, LONGEST_PAUSE, failures -> sessions().release(claimed.claim(), last)));
     }
 
     private SessionStore sessions() {

@@ -201,7 +201,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             case PUBREC -> acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBCOMP -> acks.onPubComp(((Packet.Ack) packet).packetId());
             case SUBSCRIBE -> subscriptions.onSubscribe((Packet.Subscribe) packet);
-            case UNSUBSCRIBE -> subscriptions.onUnsubscribe((Packet.Unsubscribe) packet);
+            case UNSUBSCRIBE -> new UnsubscribeFlow(this).onUnsubscribe((Packet.Unsubscribe) packet);
             case PINGREQ -> send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
             case DISCONNECT -> onDisconnect((Packet.Disconnect) packet);
             case AUTH -> {

@@ -181,7 +181,9 @@ public final class SessionOwnership {
 
     /** Why the connection ends after a later claim of the client. */
     DisconnectReason takeoverReason() {
-        return slot().expectsSessionChange ? DisconnectReason.SESSION_CHANGED : DisconnectReason.TAKEN_OVER;
+        return System.currentTimeMillis() < slot().sessionChangeUntilMillis
+                ? DisconnectReason.SESSION_CHANGED
+                : DisconnectReason.TAKEN_OVER;
     }
 
     PublishPermit permit() {
@@ -207,7 +209,8 @@ public final class SessionOwnership {
         if (isStored || !disconnected) { // the client may send its messages again
             registered.permit.end();
         }
-        node.registry().remove(registered, unwritten);
+        // The next connection would write the old positions over those that an operator has set.
+        node.registry().remove(registered, reason == DisconnectReason.SESSION_CHANGED ? List.of() : unwritten);
         if (reason.isClaimLost()) {
             return;
         }

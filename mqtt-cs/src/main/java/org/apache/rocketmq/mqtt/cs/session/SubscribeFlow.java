@@ -27,9 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
-import org.apache.rocketmq.mqtt.cs.codec.Packet.Unsubscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
@@ -39,7 +37,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles SUBSCRIBE and UNSUBSCRIBE. A subscription is granted in these steps, so that every message which is stored
+ * Handles SUBSCRIBE. A subscription is granted in these steps, so that every message which is stored
  * after the SUBACK is delivered:
  *
  * <ol>
@@ -57,7 +55,7 @@ final class SubscribeFlow {
     private static final Duration ROUTE_RETRY = Duration.ofSeconds(1);
 
     /** Approximate memory for one topic filter of a pending request. */
-    private static final int REQUEST_SIZE = 200;
+    static final int REQUEST_SIZE = 200;
 
     private final SessionHandler session;
     private final LightQueues queues;
@@ -132,7 +130,7 @@ final class SubscribeFlow {
         return subscription;
     }
 
-    private void unsubscribe(SubscriptionState subscription) {
+    void unsubscribe(SubscriptionState subscription) {
         if (remove(subscription)) {
             end(subscription);
             storeEnd(subscription.filter);
@@ -345,34 +343,6 @@ final class SubscribeFlow {
         } else {
             session.send(subAck);
         }
-    }
-
-    /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
-    void onUnsubscribe(Unsubscribe packet) {
-        List<Integer> codes = new ArrayList<>(packet.filters().size());
-        for (TopicFilter filter : packet.filters()) {
-            SubscriptionState subscription = subscriptions.get(filter);
-            codes.add(subscription == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : SUCCESS);
-            if (subscription != null) {
-                session.node.events().subscribedBeforeEnd(session, subscription);
-                unsubscribe(subscription);
-            }
-        }
-        session.node.events().unsubscribed(session, packet.filters(), codes);
-        UnsubAck answer = new UnsubAck(packet.packetId(), codes);
-        if (session.writer == null) {
-            session.send(answer);
-            return;
-        }
-        session.requests.add(REQUEST_SIZE);
-        Future<?> timer = session.schedule(
-                () -> session.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"),
-                session.node.settings().metadataTimeout());
-        CompletionStage<Void> unused = session.writer.flush().whenComplete((done, fault) -> {
-            timer.cancel(false);
-            session.send(answer);
-            session.requests.answered(REQUEST_SIZE);
-        });
     }
 
     private void storeEnd(TopicFilter filter) {

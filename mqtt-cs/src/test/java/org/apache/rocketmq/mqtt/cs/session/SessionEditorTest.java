@@ -69,6 +69,32 @@ final class SessionEditorTest {
     }
 
     @Test
+    void skipsAMessageThatTheClientDoesNotAcknowledge() {
+        TestClient client = connect();
+        gateway.pass(Duration.ofSeconds(2)); // the session stores what is in flight
+        assertThat(client.received()).last().asString().contains("old");
+
+        CompletionStage<Void> moved = moveToTheEnd();
+        gateway.run();
+        assertThat(moved).isCompleted();
+
+        TestClient back = connect();
+        gateway.run();
+        assertThat(back.received()).singleElement().asString().startsWith("CONNACK");
+    }
+
+    @Test
+    void createsNoSessionIfItHasJustEnded() {
+        CompletionStage<Void> deleted = gateway.operations().forget(new ClientId("c"));
+        CompletionStage<Void> moved = moveToTheEnd();
+        gateway.run();
+
+        assertThat(deleted).isCompleted();
+        assertThat(moved).isCompletedExceptionally();
+        assertThat(connect().received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
     void failsIfTheMetadataDoesNotStoreTheMove() {
         fakes.writes.breakDown();
         CompletionStage<Void> moved = moveToTheEnd();

@@ -182,7 +182,6 @@ final class SessionEventsTest {
     @Test
     void aChangeOfTheSessionByAnOperatorIsNoTakeover() {
         connectStored();
-        here.operations().expectSessionChange(C);
         CompletionStage<Void> deleted = here.operations().forget(C);
         here.run();
 

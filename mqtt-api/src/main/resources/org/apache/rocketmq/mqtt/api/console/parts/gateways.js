@@ -14,7 +14,7 @@ export function gatewayTable(gateways) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
     { label: t('gateway'), cell: ({ name }) => html`<a href=${link('clients', { gateway: name })}>${name}</a>` },
-    { label: t('gateway.host'), cell: ({ host }) => host },
+    { label: t('gateway.host'), kind: 'wide', cell: ({ host }) => host },
     { label: t('state'), cell: stateOf },
     { label: t('nav.clients'), kind: 'number', cell: ({ connections }) => number(connections) },
     { label: t('gateway.addresses'), kind: 'wide', cell: ({ addresses = [] }) => addresses.join(', ') },

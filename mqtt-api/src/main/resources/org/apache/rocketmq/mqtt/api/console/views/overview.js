@@ -20,7 +20,7 @@ export const overview = {
       call('overview', {}, { signal }),
       ...lists.map((list) => loadTop(list, SHOWN, signal)),
     ]);
-    const tops = lists.map((list, i) => ({ list, page: onlyAlarming(pages[i], list) }));
+    const tops = lists.map((list, i) => ({ list, page: withoutKnown(onlyAlarming(pages[i], list), cluster) }));
     return { cluster, tops, rates: ratesSince(former, cluster), at: performance.now() };
   },
   render({ cluster, tops, rates }) {
@@ -48,6 +48,11 @@ export const overview = {
 /** Every client has some waiting messages now and then. */
 function onlyAlarming(page, list) {
   return page.problem ? page : { ...page, items: page.items.filter((item) => needsAttention(list, item)) };
+}
+
+/** The findings name these gateways already. */
+function withoutKnown(page, { unreached }) {
+  return { ...page, unreached: page.unreached?.filter(({ gateway }) => !unreached.some((known) => known.gateway === gateway)) };
 }
 
 function findings({ verdict: judgement, problems }, tops) {

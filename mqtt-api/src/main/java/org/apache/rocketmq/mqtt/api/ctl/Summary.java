@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.ctl;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Shortens the overview for people, so that it tells each problem once. */
+final class Summary {
+
+    private Summary() {}
+
+    static JsonObject of(JsonObject overview) {
+        JsonObject summary = overview.deepCopy();
+        summary.remove("unreached");
+        summary.getAsJsonArray("gateways")
+                .forEach(each -> each.getAsJsonObject().remove("reason"));
+        summary.add("problems", merged(summary.getAsJsonArray("problems")));
+        return summary;
+    }
+
+    /** All gateways report the same problem of a broker. */
+    private static JsonArray merged(JsonArray problems) {
+        Map<String, JsonObject> byText = new LinkedHashMap<>();
+        for (JsonElement each : problems) {
+            JsonObject problem = each.getAsJsonObject();
+            problem.remove("kind");
+            JsonObject first = byText.putIfAbsent(problem.get("text").getAsString(), problem);
+            if (first != null && first.has("gateway") && problem.has("gateway")) {
+                first.addProperty(
+                        "gateway",
+                        first.get("gateway").getAsString() + ", "
+                                + problem.get("gateway").getAsString());
+            }
+        }
+        JsonArray merged = new JsonArray();
+        byText.values().forEach(merged::add);
+        return merged;
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+
+/**
+ * Moves and deletes sessions. The gateway of a connected client does it, because only that one can keep the connection open
+ * until the change is stored, and tell it from a takeover. If it does not answer, this gateway does it.
+ */
+final class SessionChanges {
+
+    private final String self;
+    private final Operation<Move, Done> move;
+    private final Operation<Delete, Done> delete;
+
+    /** @param positions by light queue */
+    record Move(String client, Map<String, StartPoint> positions, long expirySeconds) {}
+
+    record Delete(String client) {}
+
+    record Done() {}
+
+    SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients) {
+        self = calls.nodes().self();
+        move = calls.define("sessions.move", Move.class, Done.class, request -> {
+            Map<QueueName, StartPoint> positions = new HashMap<>();
+            request.positions.forEach((queue, to) -> positions.put(new QueueName(queue), to));
+            return clients.get()
+                    .move(new ClientId(request.client), positions, request.expirySeconds)
+                    .thenApply(moved -> new Done());
+        });
+        delete = calls.define(
+                "sessions.delete",
+                Delete.class,
+                Done.class,
+                request -> clients.get().forget(new ClientId(request.client)).thenApply(deleted -> new Done()));
+    }
+
+    CompletionStage<Done> move(Entry client, Map<QueueName, StartPoint> positions) {
+        Map<String, StartPoint> byName = new HashMap<>();
+        positions.forEach((queue, to) -> byName.put(queue.value(), to));
+        return run(move, client, new Move(client.client().value(), byName, client.expirySeconds()));
+    }
+
+    CompletionStage<Done> delete(Entry client) {
+        return run(delete, client, new Delete(client.client().value()));
+    }
+
+    private <Q extends Record> CompletionStage<Done> run(Operation<Q, Done> operation, Entry client, Q request) {
+        String gateway = client.node();
+        return gateway == null || gateway.equals(self)
+                ? operation.ask(self, request)
+                : operation.ask(gateway, request).exceptionallyCompose(fault -> operation.ask(self, request));
+    }
+}
