@@ -33,6 +33,14 @@ final class ConsumeQueueReader {
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 5_000;
 
+    /**
+     * Without a filter, a broker answers a pull for almost each message of a device, which costs as much as storing it.
+     * After so many of them in a row, the reader lets a few gather between its pulls.
+     */
+    static final int OWN_MESSAGES_BEFORE_PAUSES = 64;
+
+    private static final long GATHER_MILLIS = 5;
+
     private final QueueAddress queue;
     private final ConsumeQueue source;
     private final AtomicLong checkpoint;
@@ -46,6 +54,8 @@ final class ConsumeQueueReader {
     private long againUntil; // messages before this offset may have been handled
     private long pauseMillis = FIRST_PAUSE_MILLIS;
     private boolean warned;
+    private long ownMessagesInARow;
+    private boolean letsGather;
 
     /** @param start log position to start at without a checkpoint */
     ConsumeQueueReader(
@@ -71,8 +81,17 @@ final class ConsumeQueueReader {
         }
         CompletableFuture.completedFuture(offset)
                 .thenCompose(at -> at == UNKNOWN ? findOffset() : read(at)) // in a stage, to handle exceptions, too
-                .thenRun(this::step)
+                .thenRun(this::nextStep)
                 .exceptionally(this::pauseAfter);
+    }
+
+    private void nextStep() {
+        if (letsGather) {
+            letsGather = false;
+            context.scheduler().after(GATHER_MILLIS, this::step);
+        } else {
+            step();
+        }
     }
 
     private CompletionStage<Void> read(long at) {
@@ -135,6 +154,7 @@ final class ConsumeQueueReader {
         warned = false;
         List<MessageExt> messages = response.messages();
         if (messages.isEmpty()) {
+            ownMessagesInARow = 0;
             moveTo(next);
             return CompletableFuture.completedStage(null);
         }
@@ -155,6 +175,8 @@ final class ConsumeQueueReader {
                 .map(message -> handle(message, message.getQueueOffset() < again))
                 .toList();
         againUntil = Math.max(again, next); // if one fails, all are pulled again
+        ownMessagesInARow = handled.isEmpty() ? ownMessagesInARow + messages.size() : 0;
+        letsGather = ownMessagesInARow >= OWN_MESSAGES_BEFORE_PAUSES && next >= response.max();
         return Stages.all(handled).thenRun(() -> moveTo(next)).whenComplete((all, fault) -> done.complete(null));
     }
 

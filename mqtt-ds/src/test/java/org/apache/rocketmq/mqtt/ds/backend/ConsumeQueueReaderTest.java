@@ -60,6 +60,27 @@ final class ConsumeQueueReaderTest {
     }
 
     @Test
+    void pausesBetweenPullsOnlyWhileAllMessagesAreFromDevices() {
+        ConsumeQueueReader reader = started();
+        for (int i = 0; i < ConsumeQueueReader.OWN_MESSAGES_BEFORE_PAUSES; i++) {
+            assertThat(delayed.isEmpty()).isTrue();
+            queue.storeOfDevice();
+        }
+        int pulls = queue.pulls;
+        queue.storeOfDevice();
+        queue.store("one");
+        assertThat(queue.pulls).isEqualTo(pulls);
+
+        delayed.run();
+        queue.storeOfDevice();
+        queue.store("two");
+
+        assertThat(handled).containsExactly("one", "two");
+        assertThat(checkpoint()).isEqualTo(broker.counted(queue.messages.size()));
+        assertThat(reader.close().toCompletableFuture()).isCompleted();
+    }
+
+    @Test
     void pullsAMessageAgainAfterATemporaryFailure() {
         faults.put("one", new GatewayException(Category.RETRY, "away"));
         ConsumeQueueReader reader = started();

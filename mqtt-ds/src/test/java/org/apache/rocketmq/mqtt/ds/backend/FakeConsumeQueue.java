@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /** A consume queue in memory. A pull that finds nothing is held until the test answers it; one thread. */
 final class FakeConsumeQueue implements ConsumeQueue {
@@ -36,6 +38,16 @@ final class FakeConsumeQueue implements ConsumeQueue {
     void store(String id) {
         MessageExt message = new MessageExt();
         message.setMsgId(id);
+        store(message);
+    }
+
+    void storeOfDevice() {
+        MessageExt message = new MessageExt();
+        MessageAccessor.putProperty(message, MessageProperties.GATEWAY, "1");
+        store(message);
+    }
+
+    private void store(MessageExt message) {
         message.setQueueOffset(messages.size());
         message.setCommitLogOffset(commitLogEnd);
         commitLogEnd += MESSAGE_BYTES;
