@@ -194,6 +194,9 @@ final class SeveralBrokersTest {
 
         assertThat(server.forgetBroker("broker-b")).isTrue();
         assertThat(server(staying).awayBrokers()).as("after a restart").isEmpty();
+        await("a gateway that was not told")
+                .atMost(20, SECONDS)
+                .until(() -> startedMeanwhile.awayBrokers().isEmpty());
         assertThat(get(server.archive().find(id))).isEmpty();
         assertThat(get(server.inspector().waiting(queue, from)).isComplete()).isTrue();
     }

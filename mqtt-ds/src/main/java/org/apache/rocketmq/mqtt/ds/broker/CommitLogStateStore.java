@@ -112,9 +112,13 @@ final class CommitLogStateStore {
             return CompletableFuture.completedStage(List.of());
         }
         String prefix = brokers.size() == 1 ? PREFIX + brokers.iterator().next().name() + '/' : PREFIX;
-        return read(prefix).thenApply(done -> {
+        return read(prefix).thenApply(found -> {
             List<Broker> withLoss = new ArrayList<>();
             for (Broker broker : brokers) {
+                if (!broker.isListed() && found.containsKey(PREFIX + broker.name() + REMOVED)) {
+                    broker.forget(); // this node may have missed the operator's request
+                    removed.add(broker.name());
+                }
                 CommitLogState state = stored.get(broker.name());
                 if (state != null && broker.adopt(state)) {
                     LOG.warn(
