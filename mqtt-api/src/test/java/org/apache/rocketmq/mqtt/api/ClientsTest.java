@@ -147,6 +147,16 @@ final class ClientsTest extends TwoGateways {
     }
 
     @Test
+    void doesNotRepeatAChangeThatTheOtherGatewayMayHaveMade() throws Exception {
+        two.clients.failsToMove = true;
+
+        assertThat(one.send("PUT", "/clients/car-2/position", "{\"to\":\"now\"}")
+                        .statusCode())
+                .isEqualTo(503);
+        assertThat(one.clients.changed).isEmpty();
+    }
+
+    @Test
     void allIsWell() throws Exception {
         JsonObject overview = get("/overview", "Overview");
 

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
 /** The connected clients of one gateway in memory. All subscribe to {@code a/#}, and have three waiting messages. */
 final class FakeClients implements ConnectedClients {
@@ -36,6 +37,7 @@ final class FakeClients implements ConnectedClients {
     /** Clients whose sessions this gateway has moved or deleted. */
     final List<String> changed = new CopyOnWriteArrayList<>();
 
+    volatile boolean failsToMove;
     volatile SubscriptionOptions options = SubscriptionOptions.NONE;
     /** The one with packet id 1 was sent at second 7. */
     volatile List<Delivery> inflight = List.of();
@@ -137,6 +139,9 @@ final class FakeClients implements ConnectedClients {
     public synchronized CompletionStage<Void> move(
             ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
         changed.add(client.value());
+        if (failsToMove) {
+            return CompletableFuture.failedStage(new GatewayException(GatewayException.Category.RETRY, "too slow"));
+        }
         moved.putAll(positions);
         return CompletableFuture.completedStage(null);
     }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -20,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 final class SessionChanges {
 
     private final String self;
+    private final Operation<Done, Done> probe;
     private final Operation<Move, Done> move;
     private final Operation<Delete, Done> delete;
 
@@ -32,6 +34,7 @@ final class SessionChanges {
 
     SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients) {
         self = calls.nodes().self();
+        probe = calls.define("sessions.probe", Done.class, Done.class, CompletableFuture::completedStage);
         move = calls.define("sessions.move", Move.class, Done.class, request -> {
             Map<QueueName, StartPoint> positions = new HashMap<>();
             request.positions.forEach((queue, to) -> positions.put(new QueueName(queue), to));
@@ -56,10 +59,14 @@ final class SessionChanges {
         return run(delete, client, new Delete(client.client().value()));
     }
 
+    /** Chooses the gateway with a probe: after a time-out of the change itself, both gateways could do it. */
     private <Q extends Record> CompletionStage<Done> run(Operation<Q, Done> operation, Entry client, Q request) {
         String gateway = client.node();
-        return gateway == null || gateway.equals(self)
-                ? operation.ask(self, request)
-                : operation.ask(gateway, request).exceptionallyCompose(fault -> operation.ask(self, request));
+        if (gateway == null) {
+            return operation.ask(self, request);
+        }
+        return probe.ask(gateway, new Done())
+                .handle((answer, fault) -> fault == null ? gateway : self)
+                .thenCompose(chosen -> operation.ask(chosen, request));
     }
 }
