@@ -154,7 +154,6 @@ final class ConsumeQueueReader {
         warned = false;
         List<MessageExt> messages = response.messages();
         if (messages.isEmpty()) {
-            ownMessagesInARow = 0;
             moveTo(next);
             return CompletableFuture.completedStage(null);
         }
