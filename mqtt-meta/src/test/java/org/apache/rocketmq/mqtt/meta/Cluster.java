@@ -99,6 +99,14 @@ final class Cluster implements AutoCloseable {
         return directory.resolve(address.replace(':', '_'));
     }
 
+    List<String> logFiles(String address) throws IOException {
+        try (Stream<Path> files = Files.walk(directoryOf(address))) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> name.startsWith("log_"))
+                    .toList();
+        }
+    }
+
     MetaMember member(String address) {
         MetaMember member = members.get(address);
         if (member == null) {

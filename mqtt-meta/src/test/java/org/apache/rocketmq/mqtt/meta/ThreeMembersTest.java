@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -150,7 +148,7 @@ final class ThreeMembersTest {
         fill(node, 0, 60); // creates several log files; the first are deleted after a snapshot
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(logFiles(leader))
+                .untilAsserted(() -> assertThat(cluster.logFiles(leader))
                         .as("the beginning of the log is gone")
                         .isNotEmpty()
                         .noneMatch(name -> name.startsWith("log_0-") || name.equals("log_inprogress_0")));
@@ -185,7 +183,7 @@ final class ThreeMembersTest {
         cluster.stop(lost);
         cluster.wipe(lost);
         load.run(200); // the leader gets an error from the stopped member for each entry
-        assertThat(logFiles(leader)).contains("log_inprogress_0"); // no snapshot is needed
+        assertThat(cluster.logFiles(leader)).contains("log_inprogress_0"); // no snapshot is needed
 
         cluster.start(lost);
 
@@ -235,14 +233,6 @@ final class ThreeMembersTest {
             assertThat(living.routes().hasPeer(new ClientId("dev-1"))).isFalse();
         });
         done(living.wills().published(told.get(0)));
-    }
-
-    private List<String> logFiles(String address) throws IOException {
-        try (Stream<Path> files = Files.walk(cluster.directoryOf(address))) {
-            return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.startsWith("log_"))
-                    .toList();
-        }
     }
 
     private void awaitCaughtUp(String address) {

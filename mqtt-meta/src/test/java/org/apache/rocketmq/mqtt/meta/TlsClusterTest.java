@@ -78,11 +78,13 @@ final class TlsClusterTest {
         String lost = follower();
         cluster.stop(lost);
         cluster.wipe(lost);
-        retain(node, 0, 90); // fills the first log file, so that a snapshot replaces it
+        while (hasFirstLogFile(cluster.awaitLeader())) { // it is deleted when snapshots cover it
+            retain(node, 0, 10);
+        }
 
         cluster.start(lost);
 
-        awaitRetained(lost, 90);
+        awaitRetained(lost, 10);
     }
 
     @Test
@@ -161,6 +163,14 @@ final class TlsClusterTest {
                 .ignoreExceptions()
                 .until(() ->
                         cluster.node("node-" + System.nanoTime(), shown, SHORT).isReady());
+    }
+
+    private boolean hasFirstLogFile(String address) {
+        return Awaitility.await()
+                .ignoreExceptions() // the member deletes files meanwhile
+                .until(() -> cluster.logFiles(address), names -> !names.isEmpty())
+                .stream()
+                .anyMatch(name -> name.startsWith("log_0-") || name.equals("log_inprogress_0"));
     }
 
     private String follower() {

@@ -52,6 +52,8 @@ public final class MetaMember implements AutoCloseable {
     /** The time for another member to catch up and to be elected. */
     private static final long TRANSFER_MILLIS = 1_000;
 
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(15);
+
     /** The time for another member to answer about its group. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
 
@@ -378,6 +380,6 @@ public final class MetaMember implements AutoCloseable {
             }
         }
         scheduler.close();
-        server.close();
+        LimitedClose.close(server, CLOSE_PATIENCE);
     }
 }

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Closes the Raft server in a limited time. The library can wait for ever if an entry arrives while it closes. */
+final class LimitedClose {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LimitedClose.class);
+
+    private LimitedClose() {}
+
+    /** Interrupts the closing after the patience, and then waits as long again. */
+    static void close(Closeable server, Duration patience) throws IOException {
+        FutureTask<Boolean> closing = new FutureTask<>(() -> {
+            server.close();
+            return true;
+        });
+        Thread thread = DaemonThreads.named("mqtt-meta-close").newThread(closing);
+        thread.start();
+        try {
+            thread.join(patience.toMillis());
+            if (!closing.isDone()) {
+                LOG.warn("the Raft server did not close in {} ms and is interrupted", patience.toMillis());
+                thread.interrupt();
+            }
+            closing.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            thread.interrupt();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("the Raft server did not close", e);
+        }
+    }
+}
