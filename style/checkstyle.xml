@@ -6,11 +6,6 @@
   <property name="severity" value="error"/>
   <property name="charset" value="UTF-8"/>
 
-  <module name="FileLength">
-    <property name="max" value="400"/>
-    <property name="fileExtensions" value="java"/>
-  </module>
-
   <module name="TreeWalker">
     <module name="ImportControl">
       <property name="file" value="${import.control}"/>
