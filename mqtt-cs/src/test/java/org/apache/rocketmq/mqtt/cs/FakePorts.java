@@ -180,6 +180,11 @@ public final class FakePorts {
         }
 
         @Override
+        public boolean storesSentAhead() {
+            return metadata.storesSentAhead();
+        }
+
+        @Override
         public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
             return releases.pass(() -> metadata.release(claim, last));
         }

@@ -53,7 +53,9 @@ record Progress(
 
     static Progress of(SessionState session) {
         Map<String, QueuePosition> positions = new HashMap<>();
-        session.positions().forEach((queue, next) -> positions.put(queue.value(), QueuePosition.at(next)));
+        session.positions()
+                .forEach((queue, next) ->
+                        positions.put(queue.value(), new QueuePosition(null, next, session.sentAhead(queue))));
         return new Progress(
                 null,
                 session.subscriptions().entrySet().stream()

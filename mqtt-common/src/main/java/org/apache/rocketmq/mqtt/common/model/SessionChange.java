@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.List;
+
 /** A change of a {@link SessionState}. To apply it twice has the same effect as once. */
 public sealed interface SessionChange {
 
@@ -23,6 +25,19 @@ public sealed interface SessionChange {
 
     /** All messages of a queue before a commit log offset of one broker were sent. */
     record Moved(QueueName queue, String broker, long place) implements SessionChange {}
+
+    /**
+     * These messages at or after the position in a queue were sent already, and no others. A store gets this change only
+     * if it {@linkplain org.apache.rocketmq.mqtt.common.port.SessionStore#storesSentAhead stores it}.
+     *
+     * @param places commit log offsets of one broker, ascending
+     */
+    record SentAhead(QueueName queue, String broker, List<Long> places) implements SessionChange {
+
+        public SentAhead {
+            places = List.copyOf(places);
+        }
+    }
 
     /** A message of QoS 1 or 2 was sent and is in flight. */
     record Sent(Delivery delivery) implements SessionChange {}

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * The stored state of a persistent session (MQTT 3.1.1 section 3.1.2.4).
@@ -14,13 +16,16 @@ import java.util.Map;
  * @param inflight messages that were sent and not fully acknowledged, in the order of their first sending
  * @param received packet ids of QoS 2 messages that the client has not released, with the keys of the stored messages
  * @param options options of the subscriptions that have any
+ * @param sentAhead for light queues that have any, the messages at or after the position that were sent: ascending log
+ *     positions by broker
  */
 public record SessionState(
         Map<TopicFilter, Qos> subscriptions,
         Map<QueueName, StartPoint> positions,
         List<Delivery> inflight,
         Map<Integer, String> received,
-        Map<TopicFilter, SubscriptionOptions> options) {
+        Map<TopicFilter, SubscriptionOptions> options,
+        Map<QueueName, Map<String, List<Long>>> sentAhead) {
 
     public static final SessionState EMPTY = new SessionState(Map.of(), Map.of(), List.of(), Map.of());
 
@@ -30,6 +35,17 @@ public record SessionState(
         inflight = List.copyOf(inflight);
         received = Map.copyOf(received);
         options = Map.copyOf(options);
+        sentAhead = Map.copyOf(sentAhead);
+    }
+
+    /** A session that has sent nothing beyond its positions. */
+    public SessionState(
+            Map<TopicFilter, Qos> subscriptions,
+            Map<QueueName, StartPoint> positions,
+            List<Delivery> inflight,
+            Map<Integer, String> received,
+            Map<TopicFilter, SubscriptionOptions> options) {
+        this(subscriptions, positions, inflight, received, options, Map.of());
     }
 
     /** A session without subscription options. */
@@ -46,11 +62,38 @@ public record SessionState(
         return options.getOrDefault(filter, SubscriptionOptions.NONE);
     }
 
+    /**
+     * The messages at or after the position in a queue that must not be sent as new ones, including those in flight.
+     *
+     * @return ascending log positions, for each broker that has any
+     */
+    public Map<String, List<Long>> sentAhead(QueueName queue) {
+        StartPoint position = positions.getOrDefault(queue, StartPoint.EARLIEST);
+        Map<String, SortedSet<Long>> places = new HashMap<>();
+        sentAhead.getOrDefault(queue, Map.of()).forEach((broker, sent) -> places.put(broker, new TreeSet<>(sent)));
+        for (Delivery delivery : inflight) {
+            if (delivery.source() instanceof Delivery.Queued queued
+                    && queued.queue().equals(queue)
+                    && queued.place() >= position.at(queued.broker())) {
+                places.computeIfAbsent(queued.broker(), broker -> new TreeSet<>())
+                        .add(queued.place());
+            }
+        }
+        Map<String, List<Long>> ascending = new HashMap<>();
+        places.forEach((broker, sent) -> ascending.put(broker, List.copyOf(sent)));
+        return ascending;
+    }
+
+    /** Returns the state as earlier releases know it, which send messages beyond the positions again. */
+    public SessionState withoutSentAhead() {
+        return sentAhead.isEmpty() ? this : new SessionState(subscriptions, positions, inflight, received, options);
+    }
+
     /** Returns the state with the given positions of queues that have none yet. */
     public SessionState withMissing(Map<QueueName, StartPoint> starts) {
         Map<QueueName, StartPoint> all = new HashMap<>(starts);
         all.putAll(positions);
-        return new SessionState(subscriptions, all, inflight, received, options);
+        return new SessionState(subscriptions, all, inflight, received, options, sentAhead);
     }
 
     public SessionState after(List<SessionChange> changes) {
@@ -59,6 +102,7 @@ public record SessionState(
         List<Delivery> newInflight = new ArrayList<>(inflight);
         Map<Integer, String> newReceived = new HashMap<>(received);
         Map<TopicFilter, SubscriptionOptions> newOptions = new HashMap<>(options);
+        Map<QueueName, Map<String, List<Long>>> newAhead = new HashMap<>(sentAhead);
         for (SessionChange change : changes) {
             if (change instanceof SessionChange.Subscribed subscribed) {
                 newSubscriptions.put(subscribed.filter(), subscribed.qos());
@@ -72,11 +116,20 @@ public record SessionState(
                 newSubscriptions.remove(unsubscribed.filter());
                 newPositions.remove(unsubscribed.queue());
                 newOptions.remove(unsubscribed.filter());
+                newAhead.remove(unsubscribed.queue());
             } else if (change instanceof SessionChange.Moved moved) {
                 newPositions.compute(
                         moved.queue(),
                         (queue, from) ->
                                 (from == null ? StartPoint.EARLIEST : from).with(moved.broker(), moved.place()));
+                List<Long> before =
+                        newAhead.getOrDefault(moved.queue(), Map.of()).get(moved.broker());
+                if (before != null) {
+                    setAhead(
+                            new SessionChange.SentAhead(moved.queue(), moved.broker(), before), newPositions, newAhead);
+                }
+            } else if (change instanceof SessionChange.SentAhead ahead) {
+                setAhead(ahead, newPositions, newAhead);
             } else if (change instanceof SessionChange.Sent sent) {
                 send(sent.delivery(), newInflight);
             } else if (change instanceof SessionChange.Taken taken) {
@@ -91,7 +144,29 @@ public record SessionState(
                 newReceived.remove(forgotten.packetId());
             }
         }
-        return new SessionState(newSubscriptions, newPositions, newInflight, newReceived, newOptions);
+        return new SessionState(newSubscriptions, newPositions, newInflight, newReceived, newOptions, newAhead);
+    }
+
+    /** Keeps only what is at or after the position, and nothing of a queue that the session does not read. */
+    private static void setAhead(
+            SessionChange.SentAhead ahead,
+            Map<QueueName, StartPoint> positions,
+            Map<QueueName, Map<String, List<Long>>> all) {
+        StartPoint position = positions.get(ahead.queue());
+        if (position == null) {
+            return;
+        }
+        long from = position.at(ahead.broker());
+        Map<String, List<Long>> byBroker = new HashMap<>(all.getOrDefault(ahead.queue(), Map.of()));
+        byBroker.put(
+                ahead.broker(),
+                ahead.places().stream().filter(place -> place >= from).toList());
+        byBroker.values().removeIf(List::isEmpty);
+        if (byBroker.isEmpty()) {
+            all.remove(ahead.queue());
+        } else {
+            all.put(ahead.queue(), Map.copyOf(byBroker));
+        }
     }
 
     private static void send(Delivery delivery, List<Delivery> inflight) {

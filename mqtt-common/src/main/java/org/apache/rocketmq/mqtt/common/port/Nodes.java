@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.port;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 
 /** The live gateway nodes, including this one, as this node last heard. Safe for any thread; no method blocks. */
 public interface Nodes {
@@ -15,6 +16,11 @@ public interface Nodes {
 
     default Optional<Node> find(String name) {
         return living().stream().filter(node -> node.name().equals(name)).findFirst();
+    }
+
+    /** Whether all live nodes, including this one, are known to support a feature. Cheap. Not for plug-ins. */
+    default boolean allSupport(Feature feature) {
+        return false;
     }
 
     /** Whether no other node can consider this one dead. Work that only one node may do requires this. */

@@ -55,7 +55,8 @@ public interface SessionStore {
                                     false,
                                     created.state(),
                                     deleted.overtaken(),
-                                    deleted.previousNode())));
+                                    deleted.previousNode(),
+                                    deleted.fencedEpoch())));
         }
         return claim(request.client(), request.cleanStart(), request.will(), request.positions());
     }
@@ -71,6 +72,14 @@ public interface SessionStore {
      */
     default CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
         return write(claim, changes).thenApply(done -> Set.of());
+    }
+
+    /**
+     * Whether the store accepts {@link SessionChange.SentAhead}. If not, a client can get the messages of the last moments
+     * of a connection again.
+     */
+    default boolean storesSentAhead() {
+        return false;
     }
 
     /**
@@ -124,13 +133,28 @@ public interface SessionStore {
      * @param state the stored session; empty for a clean claim
      * @param overtaken the will of an earlier claim that was not released; the new owner must publish it
      * @param previousNode another node to which the client may still be connected, and which must be told
+     * @param fencedEpoch epoch of the claim that had not ended when this one was made, so that its last changes may be
+     *     missing in the state; 0 if there was none; {@link #UNKNOWN} if the store does not tell
      */
     record Claimed(
             Claim claim,
             boolean isPresent,
             SessionState state,
             @Nullable DueWill overtaken,
-            @Nullable String previousNode) {}
+            @Nullable String previousNode,
+            long fencedEpoch) {
+
+        public static final long UNKNOWN = -1;
+
+        public Claimed(
+                Claim claim,
+                boolean isPresent,
+                SessionState state,
+                @Nullable DueWill overtaken,
+                @Nullable String previousNode) {
+            this(claim, isPresent, state, overtaken, previousNode, UNKNOWN);
+        }
+    }
 
     /** The will of a claim that ended without {@link #release}. */
     record DueWill(Claim claim, Will will) {

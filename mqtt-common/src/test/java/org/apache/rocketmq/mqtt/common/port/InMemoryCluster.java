@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -32,8 +34,13 @@ public final class InMemoryCluster {
     private long incarnations;
 
     /** Adds a live node that is connected to all others. */
-    public synchronized Member join(String name) {
-        Member member = new Member(name);
+    public Member join(String name) {
+        return join(name, EnumSet.allOf(Feature.class));
+    }
+
+    /** Adds a node that supports only some features. One of an earlier release supports none. */
+    public synchronized Member join(String name, Set<Feature> features) {
+        Member member = new Member(name, features);
         members.put(name, member);
         changed();
         members.values().stream().filter(other -> other != member).forEach(other -> {
@@ -106,6 +113,7 @@ public final class InMemoryCluster {
     public final class Member implements Nodes, Peers, Duties {
 
         private final Node node;
+        private final Set<Feature> features;
         private final List<Runnable> listeners = new ArrayList<>();
         private final List<Consumer<String>> links = new ArrayList<>();
         private final Map<Service, Handler> handlers = new HashMap<>();
@@ -115,7 +123,8 @@ public final class InMemoryCluster {
         private boolean leaving;
         private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-        Member(String name) {
+        Member(String name, Set<Feature> features) {
+            this.features = Set.copyOf(features);
             node = new Node(name, name + ":1", ++incarnations);
         }
 
@@ -128,6 +137,13 @@ public final class InMemoryCluster {
         public List<Node> living() {
             synchronized (InMemoryCluster.this) {
                 return members.values().stream().map(member -> member.node).toList();
+            }
+        }
+
+        @Override
+        public boolean allSupport(Feature feature) {
+            synchronized (InMemoryCluster.this) {
+                return members.values().stream().allMatch(member -> member.features.contains(feature));
             }
         }
 

@@ -94,8 +94,14 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
             routes.addPeer(client);
         }
         sessions.put(client, now);
+        long fenced = before == null || before.released ? 0 : before.claim.epoch();
         return CompletableFuture.completedStage(
-                new Claimed(claim, present, now.state, overtaken, previousNode(client)));
+                new Claimed(claim, present, now.state, overtaken, previousNode(client), fenced));
+    }
+
+    @Override
+    public boolean storesSentAhead() {
+        return true;
     }
 
     private @Nullable String previousNode(ClientId client) {

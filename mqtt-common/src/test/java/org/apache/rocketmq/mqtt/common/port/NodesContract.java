@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,7 @@ public abstract class NodesContract {
         assertThat(names(one)).containsExactly("one");
         assertThat(one.find("one")).isPresent();
         assertThat(one.find("two")).isEmpty();
+        assertThat(Feature.values()).allMatch(one::allSupport);
     }
 
     @Test
@@ -43,6 +45,7 @@ public abstract class NodesContract {
         awaitNames(one, "one", "two");
         assertThat(one.living()).containsExactlyElementsOf(two.living());
         assertThat(one.living()).extracting(Node::peerAddress).doesNotHaveDuplicates();
+        assertThat(Feature.values()).allMatch(one::allSupport).allMatch(two::allSupport);
     }
 
     @Test

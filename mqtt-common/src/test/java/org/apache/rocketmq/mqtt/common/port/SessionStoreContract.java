@@ -99,6 +99,70 @@ public abstract class SessionStoreContract {
     }
 
     @Test
+    void keepsWhatWasSentAheadUntilThePositionPassesIt() {
+        assertThat(sessions.storesSentAhead()).isTrue();
+        Claim claim = claim(false).claim();
+        write(claim, subscribed(topic, "q"), new SessionChange.SentAhead(QUEUE, "b", List.of(7L)));
+        done(sessions.release(
+                claim,
+                List.of(
+                        new SessionChange.Moved(QUEUE, "b", 100),
+                        new SessionChange.SentAhead(QUEUE, "a", List.of(1L << 40)),
+                        new SessionChange.SentAhead(QUEUE, "b", List.of(99L, 100L, 200L, 300L)),
+                        new SessionChange.SentAhead(new QueueName("not-read"), "b", List.of(5L)))));
+
+        Claimed second = claim(false);
+        assertThat(second.state().sentAhead())
+                .isEqualTo(Map.of(QUEUE, Map.of("a", List.of(1L << 40), "b", List.of(100L, 200L, 300L))));
+        write(
+                second.claim(),
+                new SessionChange.Moved(QUEUE, "b", 201),
+                new SessionChange.SentAhead(QUEUE, "a", List.of()));
+
+        Claimed third = claim(false);
+        assertThat(third.state().sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(300L)));
+        write(third.claim(), new SessionChange.Unsubscribed(new TopicFilter(topic), QUEUE), subscribed(topic, "q"));
+
+        assertThat(claim(false).state().sentAhead()).isEmpty();
+    }
+
+    @Test
+    void messagesInFlightBeyondThePositionCountAsSentAhead() {
+        Claim claim = claim(false).claim();
+        write(
+                claim,
+                subscribed(topic, "q"),
+                new SessionChange.Moved(QUEUE, "b", 100),
+                new SessionChange.SentAhead(QUEUE, "b", List.of(200L, 300L)),
+                sent(1, new Delivery.Queued(QUEUE, "b", 4, 99)),
+                sent(2, new Delivery.Queued(QUEUE, "b", -1, 300)),
+                sent(3, new Delivery.Queued(QUEUE, "b", -64, 100)),
+                sent(4, new Delivery.Queued(new QueueName("other"), "b", 0, 400)));
+
+        SessionState state = claim(false).state();
+
+        assertThat(state.sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(100L, 200L, 300L)));
+        assertThat(state.inflight())
+                .extracting(delivery -> ((Delivery.Queued) delivery.source()).offset())
+                .containsExactly(4L, -1L, -64L, 0L);
+    }
+
+    private static SessionChange sent(int packetId, Delivery.Source source) {
+        return new SessionChange.Sent(new Delivery(packetId, Qos.AT_LEAST_ONCE, false, source));
+    }
+
+    @Test
+    void claimTellsWhichClaimItHasFenced() {
+        Claimed first = claim(false);
+        Claimed second = claim(false);
+        release(second);
+
+        assertThat(first.fencedEpoch()).isZero();
+        assertThat(second.fencedEpoch()).isEqualTo(first.claim().epoch());
+        assertThat(claim(false).fencedEpoch()).isZero();
+    }
+
+    @Test
     void claimStoresStartPositionsOfNewQueues() {
         Map<QueueName, StartPoint> first = Map.of(QUEUE, new StartPoint(Map.of("b", 1L)));
         Map<QueueName, StartPoint> second =

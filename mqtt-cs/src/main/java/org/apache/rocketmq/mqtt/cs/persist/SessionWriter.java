@@ -43,6 +43,11 @@ public final class SessionWriter {
 
         /** Log position behind the last message that was sent; -1 while nothing was sent. */
         long sentUpTo();
+
+        /** Log positions, at or after the position, of messages that were sent. Ascending; at most about 2,000. */
+        default List<Long> sentAhead() {
+            return List.of();
+        }
     }
 
     private final CommitTimer timer;

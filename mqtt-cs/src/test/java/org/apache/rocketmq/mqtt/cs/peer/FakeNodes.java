@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 
 /** The list of living gateways, which the test changes. */
@@ -38,6 +39,11 @@ final class FakeNodes implements Nodes {
     @Override
     public List<Node> living() {
         return List.copyOf(nodes.values());
+    }
+
+    @Override
+    public boolean allSupport(Feature feature) {
+        return true;
     }
 
     @Override

@@ -19,7 +19,7 @@ record MetaClientDirectory(MetaOperations meta, long longestMillis) implements C
 
     @Override
     public CompletionStage<Optional<Found>> find(ClientId client) {
-        return meta.ask(new Query.FindClient(client))
+        return meta.ask(new Query.FindClient(client, true))
                 .thenApply(Answer.FoundClient.class::cast)
                 .thenApply(found ->
                         Optional.ofNullable(found.client()).map(entry -> new Found(entryOf(entry), found.state())));

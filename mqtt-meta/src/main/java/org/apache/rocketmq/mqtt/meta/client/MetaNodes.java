@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.slf4j.Logger;
@@ -36,6 +37,11 @@ final class MetaNodes implements Nodes {
     @Override
     public List<Node> living() {
         return clusterState.nodes();
+    }
+
+    @Override
+    public boolean allSupport(Feature feature) {
+        return clusterState.features().contains(feature.name());
     }
 
     @Override

@@ -107,6 +107,11 @@ final class MetaSessionStore implements SessionStore {
     }
 
     @Override
+    public boolean storesSentAhead() {
+        return true;
+    }
+
+    @Override
     public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
         return meta.done(new Command.ReleaseSession(claim, List.copyOf(last))).thenApply(outcome -> null);
     }

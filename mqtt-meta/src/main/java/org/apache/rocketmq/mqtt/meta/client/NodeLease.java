@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -19,6 +23,9 @@ final class NodeLease implements AutoCloseable {
 
     /** No earlier process is known to have stopped. */
     private static final String NONE = "";
+
+    private static final Set<String> FEATURES =
+            Stream.of(Feature.values()).map(Feature::name).collect(Collectors.toUnmodifiableSet());
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
@@ -76,7 +83,7 @@ final class NodeLease implements AutoCloseable {
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
     CompletionStage<Outcome> join(String gone) {
         long sentAt = System.nanoTime();
-        return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone))
+        return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, FEATURES))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.Done) {
                         renewed(sentAt);

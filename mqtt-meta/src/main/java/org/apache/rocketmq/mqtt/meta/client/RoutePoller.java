@@ -123,7 +123,7 @@ final class RoutePoller implements AutoCloseable {
 
     private void ask(int waitMillis) {
         Query.RouteChanges query =
-                new Query.RouteChanges(nodes.self(), lease.incarnation(), since, ROWS, cursor, clusterStateSince);
+                new Query.RouteChanges(nodes.self(), lease.incarnation(), since, ROWS, cursor, clusterStateSince, true);
         CompletionStage<RouteDelta> answer;
         try {
             answer = transport.poll(query, waitMillis);

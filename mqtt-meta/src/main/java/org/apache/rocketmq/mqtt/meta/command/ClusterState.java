@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 
 /**
@@ -11,17 +12,19 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
  * @param revision grows with each change
  * @param nodes live nodes, sorted by name
  * @param duties duties with the name of the node that holds each
+ * @param features names of the features that all live nodes support
  */
-public record ClusterState(long revision, List<Node> nodes, Map<String, String> duties) {
+public record ClusterState(long revision, List<Node> nodes, Map<String, String> duties, Set<String> features) {
 
     private static final String READINESS = "ready/";
 
     /** The state before the first answer. */
-    public static final ClusterState UNKNOWN = new ClusterState(-1, List.of(), Map.of());
+    public static final ClusterState UNKNOWN = new ClusterState(-1, List.of(), Map.of(), Set.of());
 
     public ClusterState {
         nodes = List.copyOf(nodes);
         duties = Map.copyOf(duties);
+        features = Set.copyOf(features);
     }
 
     /** The duty that only the given node can hold. It holds it while it takes part in the distribution. */

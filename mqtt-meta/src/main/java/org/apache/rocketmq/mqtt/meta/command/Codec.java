@@ -40,6 +40,9 @@ public final class Codec<T> {
     /** An {@code int} as a {@link #NUMBER}. */
     public static final Codec<Integer> SMALL = new Codec<>((out, value) -> out.number(value), ByteReader::small);
 
+    /** Numbers as their differences, which are short if the numbers ascend. */
+    public static final Codec<List<Long>> ASCENDING = NUMBER.list().as(Codec::sums, Codec::differences);
+
     public static final Codec<String> TEXT = new Codec<>(ByteWriter::text, ByteReader::text);
 
     /** Bytes after their length. */
@@ -93,6 +96,22 @@ public final class Codec<T> {
             all.add(read(in));
         }
         return Collections.unmodifiableList(all);
+    }
+
+    private static List<Long> differences(List<Long> numbers) {
+        return IntStream.range(0, numbers.size())
+                .mapToObj(i -> numbers.get(i) - (i == 0 ? 0 : numbers.get(i - 1)))
+                .toList();
+    }
+
+    private static List<Long> sums(List<Long> differences) {
+        List<Long> numbers = new ArrayList<>(differences.size());
+        long sum = 0;
+        for (long difference : differences) {
+            sum += difference;
+            numbers.add(sum);
+        }
+        return Collections.unmodifiableList(numbers);
     }
 
     /** The check of a format that is composed of this one. */

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -94,12 +95,20 @@ public sealed interface Command {
      * @param peerAddress address for connections from other nodes; empty if there are none
      * @param gone address of an earlier process that has stopped. If a process at another address holds the name, the
      *     result is {@link Result.NameTaken}. Null takes the name from any process
+     * @param features names of the features that the node supports
      */
     record JoinNode(
             String node,
             long incarnation,
             String peerAddress,
-            @Nullable String gone) implements Command {}
+            @Nullable String gone,
+            Set<String> features) implements Command {
+
+        /** As gateways without features join. */
+        public JoinNode(String node, long incarnation, String peerAddress, @Nullable String gone) {
+            this(node, incarnation, peerAddress, gone, Set.of());
+        }
+    }
 
     /** Renews the lease of a node. Refused if the node has no lease in this incarnation; then it must join again. */
     record RenewNode(String node, long incarnation) implements Command {}

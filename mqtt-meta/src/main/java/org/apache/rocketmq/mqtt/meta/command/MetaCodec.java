@@ -14,6 +14,7 @@ import static org.apache.rocketmq.mqtt.meta.command.Codec.record;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -80,20 +81,28 @@ public final class MetaCodec {
     public static final Codec<SessionState> STATE = Codec.versions(
             "session state",
             List.of(
-                    state(DELIVERY, absent(Map.of())), //
-                    state(DELIVERY_5, map(FILTER, OPTIONS))));
+                    state(DELIVERY, absent(Map.of()), absent(Map.of())),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), absent(Map.of())),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), map(QUEUE, map(TEXT, Codec.ASCENDING)))));
 
     /** The format belongs to the commands that contain changes, and to their version. */
     private static final Codec<List<SessionChange>> CHANGES =
             changes(absent(SubscriptionOptions.NONE), DELIVERY).codec().list();
 
-    private static final Codec<List<SessionChange>> CHANGES_5 = changes(OPTIONS, DELIVERY_5)
-            .add(9, SessionChange.ExpiresAfter.class, NUMBER)
-            .add(10, SessionChange.Taken.class, DELIVERY_5, CLIENT, I64, SMALL)
+    private static final Codec<List<SessionChange>> CHANGES_5 =
+            changes5().codec().list();
+    private static final Codec<List<SessionChange>> CHANGES_AHEAD = changes5()
+            .add(11, SessionChange.SentAhead.class, QUEUE, TEXT, Codec.ASCENDING)
             .codec()
             .list();
 
     private static final Codec<Map<String, Long>> BOOKMARKS = map(TEXT, NUMBER);
+
+    /** The names of features, which a member need not know. */
+    public static final Codec<Set<String>> FEATURES =
+            TEXT.list().as(Set::copyOf, names -> names.stream().sorted().toList());
+
+    public static final Codec<Set<String>> NO_FEATURES = absent(Set.of());
 
     private static final Codec<Origin> ORIGIN = new Union<Origin>("origin")
             .add(1, Origin.Published.class, CLAIM)
@@ -107,19 +116,22 @@ public final class MetaCodec {
             .add(1, Command.ClaimSession.class, CLIENT, TEXT, FLAG, WILL_5.optional(), POSITIONS, NUMBER)
             .add(2, Command.WriteSession.class, CLAIM, CHANGES)
             .add(2, Command.WriteSession.class, CLAIM, CHANGES_5)
+            .add(2, Command.WriteSession.class, CLAIM, CHANGES_AHEAD)
             .add(3, Command.ReleaseSession.class, CLAIM, CHANGES)
             .add(3, Command.ReleaseSession.class, CLAIM, CHANGES_5)
+            .add(3, Command.ReleaseSession.class, CLAIM, CHANGES_AHEAD)
             .add(4, Command.WillPublished.class, CLAIM)
             .add(5, Command.PutRetained.class, MESSAGE) // not sent any more
             .add(6, Command.SaveBookmarks.class, BOOKMARKS) // not sent any more
             .add(7, Command.AddRoutes.class, TEXT, FILTER.list())
             .add(8, Command.RemoveRoutes.class, TEXT, FILTER.list())
-            .add(9, Command.JoinNode.class, TEXT, I64, absent(""), absent(null)) // not sent any more
+            .add(9, Command.JoinNode.class, TEXT, I64, absent(""), absent(null), NO_FEATURES) // not sent any more
             .add(10, Command.RenewNode.class, TEXT, I64)
             .add(11, Command.ExpireNodes.class, I64)
             .add(12, Command.ExpireSessions.class, I64, SMALL)
-            .add(13, Command.JoinNode.class, TEXT, I64, TEXT, absent(null))
-            .add(13, Command.JoinNode.class, TEXT, I64, TEXT, TEXT)
+            .add(13, Command.JoinNode.class, TEXT, I64, TEXT, absent(null), NO_FEATURES)
+            .add(13, Command.JoinNode.class, TEXT, I64, TEXT, TEXT, NO_FEATURES)
+            .add(13, Command.JoinNode.class, TEXT, I64, TEXT, TEXT.optional(), FEATURES)
             .add(14, Command.LeaveNode.class, TEXT, I64)
             .add(15, Command.TakeDuty.class, TEXT, I64, TEXT)
             .add(16, Command.ReleaseDuty.class, TEXT, I64, TEXT)
@@ -130,10 +142,12 @@ public final class MetaCodec {
             .add(19, Command.SaveOfDuty.class, TEXT, I64, TEXT, BOOKMARKS)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_5)
+            .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_AHEAD)
             .versionedCodec();
 
-    private static final Codec<Result> RESULT = result(DUE_WILL);
-    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5);
+    private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
+    private static final Codec<Result> RESULT_5 = result(DUE_WILL_5, absent(Claimed.UNKNOWN));
+    private static final Codec<Result> RESULT_AHEAD = result(DUE_WILL_5, NUMBER);
 
     /** A change of the routes, or a row of a snapshot. */
     public static final Codec<RouteRow> ROUTE =
@@ -154,19 +168,21 @@ public final class MetaCodec {
                     NUMBER,
                     SMALL,
                     CURSOR.optional(),
-                    absent(Query.RouteChanges.NO_CLUSTER_STATE))
-            .add(3, Query.RouteChanges.class, TEXT, I64, NUMBER, SMALL, CURSOR.optional(), I64)
+                    absent(Query.RouteChanges.NO_CLUSTER_STATE),
+                    absent(false))
+            .add(3, Query.RouteChanges.class, TEXT, I64, NUMBER, SMALL, CURSOR.optional(), I64, absent(false))
+            .add(3, Query.RouteChanges.class, TEXT, I64, NUMBER, SMALL, CURSOR.optional(), I64, absent(true))
             .add(4, Query.DueWills.class, TEXT, I64, NUMBER, SMALL, absent(false))
             .add(4, Query.DueWills.class, TEXT, I64, NUMBER, SMALL, absent(true))
             .add(5, Query.Status.class)
             .add(6, Query.Cluster.class)
-            .add(7, Query.FindClient.class, CLIENT)
+            .add(7, Query.FindClient.class, CLIENT, absent(false))
+            .add(7, Query.FindClient.class, CLIENT, absent(true))
             .add(8, Query.ListClients.class, TEXT, TEXT.optional(), SMALL, FLAG, FLAG, TEXT.optional())
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
     private static final Codec<Map<String, String>> DUTIES = map(TEXT, TEXT);
-    private static final Codec<ClusterState> CLUSTER_STATE = record(ClusterState.class, NUMBER, NODE.list(), DUTIES);
 
     private static final Codec<Answer.Client> LISTED_CLIENT =
             record(Answer.Client.class, CLIENT, I64, FLAG, I64, TEXT.optional(), NUMBER);
@@ -177,7 +193,8 @@ public final class MetaCodec {
             .add(1, Answer.RetainedPage.class, page(message(NUMBER, PROPERTIES), NUMBER))
             .add(2, Answer.BookmarkValues.class, BOOKMARKS)
             .add(3, Answer.RouteDelta.class, routeDelta(absent(null)))
-            .add(3, Answer.RouteDelta.class, routeDelta(CLUSTER_STATE))
+            .add(3, Answer.RouteDelta.class, routeDelta(clusterState(NO_FEATURES)))
+            .add(3, Answer.RouteDelta.class, routeDelta(clusterState(FEATURES)))
             .add(4, Answer.WillPage.class, DUE_WILL.list(), FLAG)
             .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG)
             .add(5, Answer.StatusCounts.class, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER)
@@ -201,8 +218,9 @@ public final class MetaCodec {
     public static final Codec<Reply> REPLY = Codec.versions(
             "reply",
             List.of(
-                    record(Reply.class, NUMBER, RESULT.list()), //
-                    record(Reply.class, NUMBER, RESULT_5.list())));
+                    record(Reply.class, NUMBER, RESULT.list()),
+                    record(Reply.class, NUMBER, RESULT_5.list()),
+                    record(Reply.class, NUMBER, RESULT_AHEAD.list())));
 
     /** The position of the time in an encoded entry. */
     private static final int TIME_AT = 1;
@@ -226,8 +244,11 @@ public final class MetaCodec {
     }
 
     private static Codec<SessionState> state(
-            Codec<Delivery> delivery, Codec<Map<TopicFilter, SubscriptionOptions>> options) {
-        return record(SessionState.class, map(FILTER, QOS), POSITIONS, delivery.list(), map(SMALL, TEXT), options);
+            Codec<Delivery> delivery,
+            Codec<Map<TopicFilter, SubscriptionOptions>> options,
+            Codec<Map<QueueName, Map<String, List<Long>>>> sentAhead) {
+        return record(
+                SessionState.class, map(FILTER, QOS), POSITIONS, delivery.list(), map(SMALL, TEXT), options, sentAhead);
     }
 
     private static Union<SessionChange> changes(Codec<SubscriptionOptions> options, Codec<Delivery> delivery) {
@@ -242,13 +263,19 @@ public final class MetaCodec {
                 .add(8, SessionChange.Forgotten.class, SMALL);
     }
 
-    private static Codec<Result> result(Codec<DueWill> dueWill) {
+    private static Union<SessionChange> changes5() {
+        return changes(OPTIONS, DELIVERY_5)
+                .add(9, SessionChange.ExpiresAfter.class, NUMBER)
+                .add(10, SessionChange.Taken.class, DELIVERY_5, CLIENT, I64, SMALL);
+    }
+
+    private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch) {
         return new Union<Result>("result")
                 .add(1, Result.Done.class)
                 .add(
                         2,
                         Result.Claimed.class,
-                        record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional()))
+                        record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional(), fencedEpoch))
                 .add(3, Result.Expired.class, SMALL)
                 .add(4, Result.Refused.class, TEXT)
                 .add(5, Result.Compared.class, FLAG)
@@ -261,6 +288,10 @@ public final class MetaCodec {
 
     private static Codec<Page> page(Codec<Message> message, Codec<Long> revision) {
         return record(Page.class, message.list(), TOPIC.optional(), revision);
+    }
+
+    private static Codec<ClusterState> clusterState(Codec<Set<String>> features) {
+        return record(ClusterState.class, NUMBER, NODE.list(), DUTIES, features);
     }
 
     private static Codec<?>[] routeDelta(Codec<ClusterState> clusterState) {

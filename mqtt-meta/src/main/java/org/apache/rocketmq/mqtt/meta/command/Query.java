@@ -29,6 +29,7 @@ public sealed interface Query {
      * @param cursor where to continue a snapshot; otherwise null
      * @param clusterStateSince known revision of the cluster state; negative if none is known,
      *     {@link #NO_CLUSTER_STATE} if it is not needed
+     * @param hasFeatures whether the cluster state keeps its features, which earlier gateways cannot read
      */
     record RouteChanges(
             String node,
@@ -36,10 +37,22 @@ public sealed interface Query {
             long since,
             int maxRows,
             RouteRow.@Nullable Cursor cursor,
-            long clusterStateSince)
+            long clusterStateSince,
+            boolean hasFeatures)
             implements Query {
 
         public static final long NO_CLUSTER_STATE = Long.MAX_VALUE;
+
+        /** As gateways without features ask. */
+        public RouteChanges(
+                String node,
+                long incarnation,
+                long since,
+                int maxRows,
+                RouteRow.@Nullable Cursor cursor,
+                long clusterStateSince) {
+            this(node, incarnation, since, maxRows, cursor, clusterStateSince, false);
+        }
     }
 
     /**
@@ -56,8 +69,12 @@ public sealed interface Query {
     /** Returns {@link Answer.StatusCounts}. */
     record Status() implements Query {}
 
-    /** Returns {@link Answer.FoundClient}. */
-    record FindClient(ClientId client) implements Query {}
+    /**
+     * Returns {@link Answer.FoundClient}.
+     *
+     * @param hasSentAhead whether the session keeps what was sent ahead, which earlier gateways cannot read
+     */
+    record FindClient(ClientId client, boolean hasSentAhead) implements Query {}
 
     /**
      * Lists clients by id. Returns {@link Answer.ClientPage}.

@@ -23,10 +23,14 @@ record ClientQueries(TableStore store) {
 
     static final int MAX_ROWS = 10_000;
 
-    Answer find(ClientId client) {
+    Answer find(Query.FindClient query) {
+        ClientId client = query.client();
         byte[] key = Keys.of(client.value());
         ClaimRow row = store.get(Table.CLAIMS, key);
         SessionState state = row == null || row.clean() ? null : store.get(Table.SESSIONS, key);
+        if (state != null && !query.hasSentAhead()) {
+            state = state.withoutSentAhead();
+        }
         return new Answer.FoundClient(
                 row == null ? null : client(client.value(), row), state == null ? SessionState.EMPTY : state);
     }

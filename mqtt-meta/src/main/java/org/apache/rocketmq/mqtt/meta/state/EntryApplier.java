@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
@@ -56,7 +57,7 @@ final class EntryApplier {
     private Result apply(Command command, String sender) {
         if (command instanceof Command.ClaimSession claim) {
             Result refusal = nodes.refusal(claim.node(), sender);
-            return refusal == null ? sessions.claim(claim) : refusal;
+            return refusal == null ? sessions.claim(claim, nodes.supports(claim.node(), Feature.SENT_AHEAD)) : refusal;
         } else if (command instanceof Command.WriteSession write) {
             return sessions.write(write.claim(), write.changes());
         } else if (command instanceof Command.ReleaseSession release) {

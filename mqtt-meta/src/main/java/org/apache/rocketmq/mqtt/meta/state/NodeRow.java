@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
+
 /**
  * A node with a lease.
  *
  * @param renewedAt time of the last renewal, by the clock of the state
  * @param sender the metadata client that joined the node; only it may act for the node
  * @param peerAddress address for connections from other nodes; empty if there are none
+ * @param features names of the features that the node supports
  */
-record NodeRow(long incarnation, long renewedAt, String sender, String peerAddress) {}
+record NodeRow(long incarnation, long renewedAt, String sender, String peerAddress, Set<String> features) {
+
+    boolean supports(Feature feature) {
+        return features.contains(feature.name());
+    }
+}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         return row.sender().equals(sender)
                 ? null
                 : new Result.Refused("node " + node + " was joined by " + row.sender() + ", not by " + sender);
+    }
+
+    boolean supports(String node, Feature feature) {
+        NodeRow row = get(node);
+        return row != null && row.supports(feature);
     }
 
     Result join(Command.JoinNode command, String sender) {
@@ -54,11 +60,14 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         }
         if (before == null
                 || before.incarnation() != incarnation
-                || !before.peerAddress().equals(peerAddress)) {
+                || !before.peerAddress().equals(peerAddress)
+                || !before.features().equals(command.features())) {
             transaction.clusterStateChanged();
         }
         transaction.put(
-                Table.NODES, Keys.of(node), new NodeRow(incarnation, transaction.nowMillis, sender, peerAddress));
+                Table.NODES,
+                Keys.of(node),
+                new NodeRow(incarnation, transaction.nowMillis, sender, peerAddress, command.features()));
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;
     }
@@ -72,7 +81,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         transaction.put(
                 Table.NODES,
                 Keys.of(node),
-                new NodeRow(incarnation, transaction.nowMillis, row.sender(), row.peerAddress()));
+                new NodeRow(incarnation, transaction.nowMillis, row.sender(), row.peerAddress(), row.features()));
         return Result.DONE;
     }
 

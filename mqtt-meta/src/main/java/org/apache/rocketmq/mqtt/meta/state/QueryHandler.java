@@ -2,10 +2,13 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -37,7 +40,7 @@ record QueryHandler(TableStore store, StateHeader head) {
         } else if (query instanceof Query.Cluster) {
             return cluster();
         } else if (query instanceof Query.FindClient find) {
-            return new ClientQueries(store).find(find.client());
+            return new ClientQueries(store).find(find);
         } else if (query instanceof Query.ListClients list) {
             return new ClientQueries(store).list(list);
         }
@@ -157,10 +160,20 @@ record QueryHandler(TableStore store, StateHeader head) {
     }
 
     private @Nullable ClusterState clusterState(Query.RouteChanges query) {
-        return query.clusterStateSince() == Query.RouteChanges.NO_CLUSTER_STATE
-                        || query.clusterStateSince() == head.clusterState
-                ? null
-                : new ClusterState(head.clusterState, List.copyOf(nodes().keySet()), duties());
+        if (query.clusterStateSince() == Query.RouteChanges.NO_CLUSTER_STATE
+                || query.clusterStateSince() == head.clusterState) {
+            return null;
+        }
+        Map<Node, NodeRow> nodes = nodes();
+        Set<String> features = query.hasFeatures() ? commonFeatures(nodes.values()) : Set.of();
+        return new ClusterState(head.clusterState, List.copyOf(nodes.keySet()), duties(), features);
+    }
+
+    private static Set<String> commonFeatures(Collection<NodeRow> nodes) {
+        Set<String> common = new HashSet<>();
+        nodes.forEach(node -> common.addAll(node.features()));
+        nodes.forEach(node -> common.retainAll(node.features()));
+        return common;
     }
 
     /** Calculates the age of leases with the clock of the state, which advances with each entry. */

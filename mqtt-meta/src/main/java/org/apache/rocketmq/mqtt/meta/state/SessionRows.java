@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Changes the claims and stored sessions in a transaction, together with their routes. */
 record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows wills) {
 
-    Result claim(ClaimSession command) {
+    /** @param knowsSentAhead whether the node can read what was sent ahead, and keeps it up to date */
+    Result claim(ClaimSession command, boolean knowsSentAhead) {
         ClientId client = command.client();
         String node = command.node();
         Claim claim = new Claim(client, ++transaction.head.epoch);
@@ -40,7 +41,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         SessionState state = SessionState.EMPTY;
         if (isResumed) {
             SessionState stored = state(client);
-            state = stored.withMissing(command.positions());
+            state = (knowsSentAhead ? stored : stored.withoutSentAhead()).withMissing(command.positions());
             if (!state.equals(stored)) {
                 put(client, state);
             }
@@ -66,7 +67,9 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
                         command.will(),
                         stores ? expirySeconds : ClaimRequest.LONGEST));
         String previous = before == null || node.equals(before.node()) ? null : before.node();
-        Claimed claimed = new Claimed(claim, isResumed, state, overtaken, previous);
+        long fenced = before != null && before.isLive() ? before.epoch() : 0;
+        Claimed claimed =
+                new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
         return new Result.Claimed(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed);
     }
 

@@ -82,8 +82,10 @@ record Table<R>(String name, Codec<R> rows) {
     /** Node name to its lease. */
     static final Table<NodeRow> NODES = of(
             "nodes",
-            record(NodeRow.class, I64, I64, TEXT, absent("")).readOnly(),
-            record(NodeRow.class, I64, I64, TEXT, TEXT));
+            record(NodeRow.class, I64, I64, TEXT, absent(""), MetaCodec.NO_FEATURES)
+                    .readOnly(),
+            record(NodeRow.class, I64, I64, TEXT, TEXT, MetaCodec.NO_FEATURES),
+            record(NodeRow.class, I64, I64, TEXT, TEXT, MetaCodec.FEATURES));
 
     /** Duty name to its holder, for duties that have one. */
     static final Table<DutyRow> DUTIES = of("duties", record(DutyRow.class, TEXT, I64));

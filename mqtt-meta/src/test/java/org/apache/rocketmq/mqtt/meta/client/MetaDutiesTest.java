@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -48,7 +49,10 @@ final class MetaDutiesTest {
     void repeatsAFailedRelease() {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         duties.changed(new ClusterState(
-                1, List.of(new Node("n", "n:1", lease.incarnation())), Map.of(ClusterState.readiness("n"), "n")));
+                1,
+                List.of(new Node("n", "n:1", lease.incarnation())),
+                Map.of(ClusterState.readiness("n"), "n"),
+                Set.of()));
         duties.ready(); // held as soon as the next duty begins
         duties.join("d", new Duty() {
             @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -99,6 +100,18 @@ final class CommandFormatTest {
                 new Command.Retain("n", message, 5, new Origin.Published(claim), true),
                 "1203" + "016e" + "01740170" + "0101" + "010163" + written + "0000000000000005"
                         + "0101630000000000000009" + "01");
+    }
+
+    @Test
+    void readsAndWritesFeaturesAndWhatWasSentAhead() {
+        assertBytes(
+                new Command.JoinNode("n", 1, "", "", Set.of("B", "A")),
+                "0d03" + "016e" + "0000000000000001" + "00" + "0100" + "0201410142");
+        assertBytes(
+                new Command.ReleaseSession(
+                        new Claim(new ClientId("c"), 9),
+                        List.of(new SessionChange.SentAhead(new QueueName("q"), "b", List.of(300L, 305L)))),
+                "0303" + "01630000000000000009" + "01" + "0b" + "0171" + "0162" + "02ac0205");
     }
 
     private static void assertBytes(Command command, String hex) {

@@ -92,7 +92,7 @@ final class MetaCodecTest {
                         claim, false, SessionState.EMPTY, new DueWill(claim, samples.will()), "node"))));
         for (int i = 0; i < 100; i++) {
             SessionState state = SessionState.EMPTY.after(samples.changes()).after(samples.changes());
-            results.add(new Result.Claimed(new SessionStore.Claimed(claim, true, state, null, null)));
+            results.add(new Result.Claimed(new SessionStore.Claimed(claim, true, state, null, null, i - 1)));
         }
         Reply reply = new Reply(42, results);
 
@@ -117,7 +117,9 @@ final class MetaCodecTest {
                 new Query.DueWills("n", Long.MIN_VALUE, 3, 65_536, true),
                 new Query.Status(),
                 new Query.Cluster(),
-                new Query.FindClient(new ClientId("é")),
+                new Query.FindClient(new ClientId("é"), false),
+                new Query.FindClient(new ClientId("é"), true),
+                new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
                 new Query.ListClients("", null, 1_000, true, false, "n"),
                 new Query.ListClients("a/", "a/b", 1, false, true, null));
         assertThat(queries).extracting(Object::getClass).contains(Query.class.getPermittedSubclasses());
@@ -132,7 +134,9 @@ final class MetaCodecTest {
         RouteRow row = new RouteRow(RouteRow.Kind.FILTER, "a/#", "node", false);
         DueWill will = new DueWill(new Claim(new ClientId("c"), 3), samples.will());
         Node node = new Node("n", "host:7001", Long.MIN_VALUE);
-        ClusterState clusterState = new ClusterState(12, List.of(node, new Node("o", "", 1)), Map.of("duty", "n"));
+        ClusterState clusterState =
+                new ClusterState(12, List.of(node, new Node("o", "", 1)), Map.of("duty", "n"), Set.of());
+        ClusterState withFeatures = new ClusterState(13, List.of(node), Map.of(), Set.of("A", "B"));
         List<Answer> answers = List.of(
                 new Answer.RetainedPage(new Page(List.of(samples.message(), samples.message()), new TopicName("t"), 0)),
                 new Answer.RetainedPage(new Page(
@@ -141,6 +145,7 @@ final class MetaCodecTest {
                 new Answer.BookmarkValues(Map.of("a", 1L, "b", Long.MAX_VALUE)),
                 new Answer.RouteDelta(true, List.of(row), 4, new RouteRow.Cursor(4, row), 9, true, false, null),
                 new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, clusterState),
+                new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, withFeatures),
                 new Answer.WillPage(List.of(will), true),
                 new Answer.StatusCounts(1, 2, 3, 4, 5, 6, -1),
                 new Answer.ClusterView(

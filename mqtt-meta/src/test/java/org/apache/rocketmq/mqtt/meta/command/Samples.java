@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -68,7 +69,8 @@ public final class Samples {
                         node(),
                         random.nextInt(3),
                         random.nextBoolean() ? "h:1" : "",
-                        random.nextBoolean() ? "h:1" : null);
+                        random.nextBoolean() ? "h:1" : null,
+                        isMqtt5 && random.nextBoolean() ? Set.of("SENT_AHEAD", "OTHER") : Set.of());
             case 14 -> new Command.RenewNode(node(), random.nextInt(3));
             case 15 -> new Command.LeaveNode(node(), random.nextInt(3));
             case 16 -> new Command.TakeDuty(node(), random.nextInt(3), "duty-" + random.nextInt(3));
@@ -110,7 +112,7 @@ public final class Samples {
     }
 
     public SessionChange change() {
-        return switch (random.nextInt(isMqtt5 ? 10 : 8)) {
+        return switch (random.nextInt(isMqtt5 ? 11 : 8)) {
             case 0 ->
                 new SessionChange.Subscribed(
                         filter(),
@@ -128,6 +130,14 @@ public final class Samples {
             case 6 -> new SessionChange.Received(packetId(), "key-" + random.nextInt(9));
             case 7 -> new SessionChange.Forgotten(packetId());
             case 8 -> new SessionChange.ExpiresAfter(expirySeconds());
+            case 9 ->
+                new SessionChange.SentAhead(
+                        queue(),
+                        "b" + random.nextInt(3),
+                        random.longs(random.nextInt(4), 0, 2_000)
+                                .sorted()
+                                .boxed()
+                                .toList());
             default -> new SessionChange.Taken(delivery(), client(), 1 + random.nextInt(100), packetId());
         };
     }
@@ -219,7 +229,8 @@ public final class Samples {
 
     private Delivery delivery() {
         Delivery.Source source = random.nextBoolean()
-                ? new Delivery.Queued(queue(), "b" + random.nextInt(3), random.nextInt(99), random.nextLong() >>> 1)
+                ? new Delivery.Queued(
+                        queue(), "b" + random.nextInt(3), random.nextInt(-64, 99), random.nextLong() >>> 1)
                 : new Delivery.Held(message());
         return new Delivery(packetId(), Qos.of(1 + random.nextInt(2)), random.nextBoolean(), source);
     }

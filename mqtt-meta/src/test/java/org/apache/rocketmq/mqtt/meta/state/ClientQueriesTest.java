@@ -99,10 +99,10 @@ final class ClientQueriesTest extends StateTestBase {
     void findsAClient() {
         connect("n1", "here");
 
-        Answer.FoundClient found = (Answer.FoundClient) state.query(new Query.FindClient(new ClientId("here")));
+        Answer.FoundClient found = (Answer.FoundClient) state.query(new Query.FindClient(new ClientId("here"), true));
         assertThat(found.client()).isNotNull();
         assertThat(found.client().isStored()).isTrue();
-        assertThat(((Answer.FoundClient) state.query(new Query.FindClient(new ClientId("none")))).client())
+        assertThat(((Answer.FoundClient) state.query(new Query.FindClient(new ClientId("none"), true))).client())
                 .isNull();
     }
 }

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
@@ -35,6 +37,12 @@ final class EntryWriter {
     /** The sender has the name of the joined node. */
     void join(String node, long incarnation) {
         expectDone(apply(node, new Command.JoinNode(node, incarnation, node + ":1", null)));
+    }
+
+    /** Joins like a gateway of this release. */
+    void joinWithFeatures(String node, long incarnation) {
+        expectDone(apply(
+                node, new Command.JoinNode(node, incarnation, node + ":1", null, Set.of(Feature.SENT_AHEAD.name()))));
     }
 
     /** Claims a client like a gateway that does not know MQTT 5.0. */

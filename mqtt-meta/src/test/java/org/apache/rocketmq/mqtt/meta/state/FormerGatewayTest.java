@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -13,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -91,6 +95,63 @@ final class FormerGatewayTest extends StateTestBase {
     }
 
     @Test
+    void gatewayWithoutFeaturesGetsNothingThatWasSentAhead() {
+        joinWith("new", Feature.SENT_AHEAD.name());
+        QueueName queue = new QueueName("q");
+        Claim claim = writer.claim("new", "c", false, 100, null).claim();
+        writer.done(
+                "new",
+                new Command.WriteSession(
+                        claim,
+                        List.of(
+                                new SessionChange.Moved(queue, "b", 1),
+                                new SessionChange.SentAhead(queue, "b", List.of(5L)))));
+        assertThat(found(claim, true).sentAhead(queue)).isEqualTo(Map.of("b", List.of(5L)));
+        assertThat(MetaCodec.STATE.encode(found(claim, false))[0]).isEqualTo((byte) 1);
+
+        Claimed claimed = writer.claim("former", "c", false, 100, null);
+
+        assertThat(claimed.state().positions()).containsOnlyKeys(queue);
+        assertThat(MetaCodec.REPLY.encode(new Reply(1, List.of(new Result.Claimed(claimed))))[0])
+                .isEqualTo((byte) 1);
+        assertThat(MetaCodec.STATE.encode(claimed.state())[0]).isEqualTo((byte) 1);
+        assertThat(found(claim, true).sentAhead())
+                .as("the gateway could move the position back without clearing it")
+                .isEmpty();
+    }
+
+    @Test
+    void featuresAreThoseOfAllLiveNodes() {
+        joinWith("new", "A", "B");
+        assertThat(features()).isEmpty();
+
+        joinWith("n1", "A", "B", "C");
+        writer.done("former", new Command.LeaveNode("former", 1));
+        writer.done("new", new Command.RenewNode("new", 2));
+        assertThat(features()).containsExactlyInAnyOrder("A", "B");
+        assertThat(versionOf(routes(false))).isEqualTo(2);
+
+        writer.join("former", 3);
+        assertThat(features()).isEmpty();
+    }
+
+    private void joinWith(String node, String... features) {
+        writer.done(node, new Command.JoinNode(node, 2, node + ":1", null, Set.of(features)));
+    }
+
+    private Set<String> features() {
+        return Objects.requireNonNull(routes(true).clusterState()).features();
+    }
+
+    private Answer.RouteDelta routes(boolean hasFeatures) {
+        return (Answer.RouteDelta) state.query(new Query.RouteChanges("new", 2, 0, 1, null, -1, hasFeatures));
+    }
+
+    private SessionState found(Claim claim, boolean hasSentAhead) {
+        return ((Answer.FoundClient) state.query(new Query.FindClient(claim.client(), hasSentAhead))).state();
+    }
+
+    @Test
     void sessionIsKeptForTheLongestTime() {
         Claim claim = writer.claim("n1", "c", false, 100, null).claim();
         writer.done("n1", new Command.ReleaseSession(claim, List.of()));
@@ -148,7 +209,7 @@ final class FormerGatewayTest extends StateTestBase {
         Map<String, String> rows = TableDump.of(state, temp.resolve("copy"));
 
         assertThat(rows.keySet()).anyMatch(row -> row.startsWith("due "));
-        Map<String, Integer> newest = Map.of("claims", 1, "sessions", 1, "due", 1, "retained", 3);
+        Map<String, Integer> newest = Map.of("claims", 1, "sessions", 1, "due", 1, "retained", 3, "nodes", 2);
         assertThat(rows).allSatisfy((row, content) -> {
             String table = row.substring(0, row.indexOf(' '));
             if (newest.containsKey(table)) {

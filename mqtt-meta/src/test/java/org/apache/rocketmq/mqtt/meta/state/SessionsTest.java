@@ -41,6 +41,7 @@ final class SessionsTest extends StateTestBase {
 
     @Test
     void behavesLikeTheMetadataInMemory() {
+        writer.joinWithFeatures("n1", 1);
         InMemoryRoutes routes = new InMemoryRoutes();
         InMemoryMetadata memory = new InMemoryMetadata(routes);
         RecordingListener wanted = new RecordingListener();
@@ -83,7 +84,7 @@ final class SessionsTest extends StateTestBase {
                 }
             } else {
                 memory.nodeDied();
-                writer.join("n1", ++incarnation);
+                writer.joinWithFeatures("n1", ++incarnation);
             }
             Set<String> expectedPeers = new TreeSet<>();
             for (int peer = 0; peer < 6; peer++) {

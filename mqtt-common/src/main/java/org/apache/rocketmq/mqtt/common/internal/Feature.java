@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+/**
+ * A format that gateways of earlier releases cannot read. A gateway uses it only while all live gateways support it. The
+ * metadata stores the names, so they must never change.
+ */
+public enum Feature {
+
+    /** Entries of light queues that refer to messages. */
+    REFERENCES,
+
+    /** Stored sessions know which messages beyond their positions were sent, and a claim tells which one it has fenced. */
+    SENT_AHEAD
+}
