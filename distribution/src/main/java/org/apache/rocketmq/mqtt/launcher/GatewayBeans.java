@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.Api;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
@@ -217,6 +218,7 @@ class GatewayBeans {
             Bans bans,
             ClientEvents clientEvents,
             History history,
+            Optional<EventPublisher> publisher, // a plug-in may replace it
             Traces traces) {
         return new Ports(
                 messageStore,
@@ -224,7 +226,7 @@ class GatewayBeans {
                 routeTable,
                 sessionStore,
                 willStore,
-                retainedStore,
+                publisher.map(own -> own.withFigures(retainedStore)).orElse(retainedStore),
                 retryStore,
                 new BanCheck(bans, authenticator),
                 authorizer,

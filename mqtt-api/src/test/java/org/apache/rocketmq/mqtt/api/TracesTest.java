@@ -76,6 +76,7 @@ final class TracesTest extends TwoGateways {
         one.traces.add(sent(PUMP, "a/1", 7));
         one.traces.add(sent(PUMP, "a/2", 8));
         one.traces.add(sent(PUMP, "$share/g/", 9));
+        one.traces.add(sent(PUMP, "$queue/", 9));
         one.traces.add(TraceStep.ofAcknowledgement(PUMP, 8));
         one.traces.add(TraceStep.ofAcknowledgement(PUMP, 7));
 

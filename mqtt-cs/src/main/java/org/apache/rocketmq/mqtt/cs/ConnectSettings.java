@@ -73,7 +73,74 @@ public record ConnectSettings(
         Duration retryMax,
         ConnectionLimits connectionLimits,
         OverloadSettings overload,
-        boolean hasStatistics) {
+        boolean hasStatistics,
+        ProtocolOptions protocol) {
+
+    /** With the default {@link ProtocolOptions}. Plug-ins may call this constructor. */
+    public ConnectSettings(
+            List<Listener> listeners,
+            int eventLoops,
+            int maxConnections,
+            Duration connectTimeout,
+            Duration closeTimeout,
+            int drainPerSecond,
+            Duration metadataTimeout,
+            Duration takeoverTimeout,
+            Duration sessionExpiry,
+            Duration sharedGroupExpiry,
+            Distribution sharedDistribution,
+            String serverReference,
+            int maxKeepAliveSeconds,
+            int maxPacketSize,
+            int maxUnansweredPublishes,
+            int maxUnansweredBytes,
+            long maxUnansweredBytesOfNode,
+            int maxInflight,
+            int maxSubscriptionsPerClient,
+            ClientLimits clientLimits,
+            int writeBufferHigh,
+            int writeBufferLow,
+            Duration commitInterval,
+            Duration retryAfter,
+            int maxAttempts,
+            Duration retryMin,
+            Duration retryMax,
+            ConnectionLimits connectionLimits,
+            OverloadSettings overload,
+            boolean hasStatistics) {
+        this(
+                listeners,
+                eventLoops,
+                maxConnections,
+                connectTimeout,
+                closeTimeout,
+                drainPerSecond,
+                metadataTimeout,
+                takeoverTimeout,
+                sessionExpiry,
+                sharedGroupExpiry,
+                sharedDistribution,
+                serverReference,
+                maxKeepAliveSeconds,
+                maxPacketSize,
+                maxUnansweredPublishes,
+                maxUnansweredBytes,
+                maxUnansweredBytesOfNode,
+                maxInflight,
+                maxSubscriptionsPerClient,
+                clientLimits,
+                writeBufferHigh,
+                writeBufferLow,
+                commitInterval,
+                retryAfter,
+                maxAttempts,
+                retryMin,
+                retryMax,
+                connectionLimits,
+                overload,
+                hasStatistics,
+                ProtocolOptions.DEFAULT);
+    }
 
     public static Builder builder() {
         return new Builder();
@@ -111,6 +178,7 @@ public record ConnectSettings(
         public ConnectionLimits connectionLimits = ConnectionLimits.DEFAULT;
         public OverloadSettings overload = OverloadSettings.DEFAULT;
         public boolean hasStatistics = true;
+        public ProtocolOptions protocol = ProtocolOptions.DEFAULT;
 
         private Builder() {}
 
@@ -150,7 +218,8 @@ public record ConnectSettings(
                     retryMax,
                     connectionLimits,
                     overload,
-                    hasStatistics);
+                    hasStatistics,
+                    protocol);
         }
     }
 }

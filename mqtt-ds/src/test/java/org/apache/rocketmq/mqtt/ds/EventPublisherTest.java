@@ -25,6 +25,9 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
@@ -228,7 +231,6 @@ final class EventPublisherTest {
     }
 
     @Test
-    @SuppressWarnings("try") // they only have to run
     void addsUpTheFiguresOfAllGateways() throws Exception {
         Map<String, Long> one = Map.of("mqtt_connections", 2L);
         Map<String, Long> other = Map.of("mqtt_connections", 3L);
@@ -240,8 +242,21 @@ final class EventPublisherTest {
                     .untilAsserted(() -> assertThat(subscriber.received())
                             .anyMatch(message -> message.topic().value().equals("$SYS/broker/clients/connected")
                                     && message.payload().utf8().equals("5")));
+            for (EventPublisher gateway : List.of(first, second)) { // only one of them publishes
+                RetainedStore retained = gateway.withFigures(new InMemoryMetadata(new InMemoryRoutes()));
+                assertThat(retainedAt(retained, "$SYS/broker/clients/connected"))
+                        .containsExactly("5");
+                assertThat(retainedAt(retained, "$SYS/#")).contains("test");
+                assertThat(retainedAt(retained, "#")).isEmpty();
+            }
         }
         ONE.unsubscribe("$SYS/broker/clients/+");
+    }
+
+    private static List<String> retainedAt(RetainedStore store, String filter) {
+        return store.find(new TopicFilter(filter), null, 4_096).toCompletableFuture().join().messages().stream()
+                .map(message -> message.payload().utf8())
+                .toList();
     }
 
     /** A publisher that sends all events to the webhook. */

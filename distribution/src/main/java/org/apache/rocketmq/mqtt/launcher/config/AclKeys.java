@@ -17,6 +17,10 @@ final class AclKeys {
     static final Key<String> DEFAULT = AUTHORIZATION
             .key("aclDefault", "deny", Syntax.oneOf("deny", "allow"))
             .describe("Decision if no rule of `aclFile` matches.");
+    static final Key<Boolean> HIDE_DENIALS = AUTHORIZATION
+            .key("hideSubscribeDenials", "false", Syntax.flag())
+            .describe(
+                    "Whether MQTT 5.0 clients get the reason code 0x80 (unspecified error) instead of 0x87 (not authorized) for a denied subscription.");
     static final Key<Set<String>> CLOSED_TOPICS = AUTHORIZATION
             .key("closedTopics", "", Syntax.topics())
             .describe("RocketMQ topics that clients can neither publish to nor receive messages from.");

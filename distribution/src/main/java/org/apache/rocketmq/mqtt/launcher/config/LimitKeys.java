@@ -18,6 +18,10 @@ final class LimitKeys {
                     "Largest packet; RocketMQ stores at most 16 MB, and 4 MB with the broker's default `maxMessageSize`.");
     static final Key<Integer> MAX_KEEP_ALIVE = CLIENT.key("maxKeepAliveSeconds", "0", Syntax.number(0, 65_535, "s"))
             .describe("Longest keep-alive, also for clients that ask for none; 0: no limit.");
+    static final Key<String> TOPIC_ALIAS_OFFER = CLIENT.key(
+                    "topicAliasOffer", "auto", Syntax.oneOf("auto", "always", "mutual"))
+            .describe(
+                    "Which MQTT 5.0 clients may use topic aliases; `mutual`: those that accept aliases themselves; `auto`: also those with Clean Start.");
     static final Key<Integer> MAX_SUBSCRIPTIONS = CLIENT.key(
                     "maxSubscriptionsPerClient", "1000", Syntax.number(1, 1_000_000))
             .describe("Most topic filters of a client.");
@@ -64,6 +68,9 @@ final class LimitKeys {
     static final Key<Duration> SHARED_GROUP_EXPIRY = DELIVERY.key(
                     "sharedGroupExpirySeconds", "86400", Syntax.seconds(1, Integer.MAX_VALUE))
             .describe("How long a shared subscription keeps its messages when no client subscribes to it.");
+    static final Key<Boolean> END_EMPTY_GROUPS = DELIVERY.key("endEmptySharedGroups", "false", Syntax.flag())
+            .describe(
+                    "Whether a shared subscription ends, with its waiting messages, as soon as no session subscribes to it.");
     static final Key<String> SHARED_DISTRIBUTION = DELIVERY.key(
                     "sharedDistribution",
                     "free_window",

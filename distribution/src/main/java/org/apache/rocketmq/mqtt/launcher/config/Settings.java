@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
+import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
@@ -223,6 +224,11 @@ public record Settings(
         settings.sharedGroupExpiry = checked.get(LimitKeys.SHARED_GROUP_EXPIRY);
         settings.sharedDistribution =
                 Distribution.valueOf(checked.get(LimitKeys.SHARED_DISTRIBUTION).toUpperCase(Locale.ROOT));
+        settings.protocol = new ProtocolOptions(
+                ProtocolOptions.AliasOffer.valueOf(
+                        checked.get(LimitKeys.TOPIC_ALIAS_OFFER).toUpperCase(Locale.ROOT)),
+                checked.get(LimitKeys.END_EMPTY_GROUPS),
+                checked.get(AclKeys.HIDE_DENIALS));
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
         settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);

@@ -124,10 +124,11 @@ public final class Recording {
 
     /** The topics of a shared subscription. Empty for a message with the topic {@code $share/g/}. */
     private static String withoutGroup(String filter) {
-        String[] parts = filter.startsWith("$") && new TopicFilter(filter).isShared()
-                ? filter.split("/", 3)
-                : new String[] {filter};
-        return parts[parts.length - 1];
+        if (!filter.startsWith("$")) {
+            return filter;
+        }
+        TopicFilter topics = new TopicFilter(filter).withoutGroup();
+        return topics == null ? "" : topics.value();
     }
 
     /** Whether a filter matches a topic, or is the same filter. */

@@ -105,9 +105,8 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
     }
 
     private static boolean matches(TopicFilter filter, Message message) {
-        return !filter.isShared()
-                ? filter.matches(message.topic())
-                : new TopicFilter(filter.value().split("/", 3)[2]).matches(message.topic());
+        TopicFilter topics = filter.withoutGroup();
+        return topics != null && topics.matches(message.topic());
     }
 
     private static CompletionStage<Explanation> answer(Explanation explanation) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param responseTopic topic to which the receiver may send an answer
  * @param correlationData identifies the request that the message answers, or that an answer belongs to
  * @param userProperties in the order of the packet; names may repeat
+ * @param hasPayloadFormat whether the publisher sent a Payload Format Indicator, which may be 0; always true for text
  */
 public record PublishProperties(
         boolean isText,
@@ -20,7 +21,8 @@ public record PublishProperties(
         @Nullable String contentType,
         @Nullable TopicName responseTopic,
         @Nullable Payload correlationData,
-        List<UserProperty> userProperties) {
+        List<UserProperty> userProperties,
+        boolean hasPayloadFormat) {
 
     /** The properties of a message from an MQTT 3.1.1 client. */
     public static final PublishProperties NONE = new PublishProperties(false, 0, null, null, null, List.of());
@@ -30,10 +32,23 @@ public record PublishProperties(
 
     public PublishProperties {
         userProperties = List.copyOf(userProperties);
+        hasPayloadFormat |= isText;
+    }
+
+    /** Only text gets a Payload Format Indicator. */
+    public PublishProperties(
+            boolean isText,
+            long expiresAtMillis,
+            @Nullable String contentType,
+            @Nullable TopicName responseTopic,
+            @Nullable Payload correlationData,
+            List<UserProperty> userProperties) {
+        this(isText, expiresAtMillis, contentType, responseTopic, correlationData, userProperties, isText);
     }
 
     public PublishProperties expiringAt(long millis) {
-        return new PublishProperties(isText, millis, contentType, responseTopic, correlationData, userProperties);
+        return new PublishProperties(
+                isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat);
     }
 
     public boolean isExpired(long nowMillis) {

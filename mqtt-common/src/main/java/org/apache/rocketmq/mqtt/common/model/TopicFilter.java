@@ -12,6 +12,9 @@ public record TopicFilter(String value) implements Comparable<TopicFilter> {
     /** Begin of a shared subscription that keeps the order of each topic. */
     public static final String SHARED_IN_ORDER = "$oshare/";
 
+    /** Begin of a shared subscription without a name, {@code $queue/FILTER}. Its group is named {@code $queue}. */
+    public static final String QUEUE = "$queue/";
+
     /** @throws IllegalArgumentException if {@link #fault} reports a fault */
     public TopicFilter {
         MqttText.require("topic filter", fault(value));
@@ -41,7 +44,21 @@ public record TopicFilter(String value) implements Comparable<TopicFilter> {
     }
 
     public boolean isShared() {
-        return value.startsWith(SHARED) || value.startsWith(SHARED_IN_ORDER);
+        return value.startsWith(SHARED) || value.startsWith(SHARED_IN_ORDER) || value.startsWith(QUEUE);
+    }
+
+    /**
+     * The filter for topics: this one, unless it is shared. Null if a shared subscription lacks a filter or a name without
+     * wildcards [MQTT5-4.8.2-1] [MQTT5-4.8.2-2].
+     */
+    public @Nullable TopicFilter withoutGroup() {
+        if (!isShared()) {
+            return this;
+        }
+        int nameAt = value.startsWith(QUEUE) ? 0 : value.indexOf('/') + 1;
+        int nameEnd = levelEnd(value, nameAt);
+        boolean isValid = nameEnd > nameAt && nameEnd < value.length() - 1 && value.charAt(nameAt) != '+';
+        return isValid ? new TopicFilter(value.substring(nameEnd + 1)) : null;
     }
 
     public boolean hasWildcard() {

@@ -42,7 +42,9 @@ public interface Peers {
         /** Asks from which address a client is connected. */
         CLIENT_ADDRESS(10),
         /** Asks for the node's figures, which one node adds up. */
-        FIGURES(11);
+        FIGURES(11),
+        /** Asks the node that adds the figures up for the result. Older gateways do not know it. */
+        CLUSTER_FIGURES(21);
 
         private final int number;
 

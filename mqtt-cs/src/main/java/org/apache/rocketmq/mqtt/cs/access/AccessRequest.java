@@ -25,6 +25,9 @@ abstract sealed class AccessRequest {
     /** Whether a rule for this topic applies. To allow, it must cover the whole request; to deny, any part. */
     abstract boolean matchesTopic(TopicPattern topic, boolean allows);
 
+    /** Whether a rule applies that is restricted to subscriptions with this very filter. */
+    abstract boolean matchesFilter(TopicPattern filter, boolean allows);
+
     /** Whether a rule applies that is restricted to messages with, or without, the RETAIN flag. */
     abstract boolean matchesRetain(boolean retained);
 
@@ -59,6 +62,11 @@ abstract sealed class AccessRequest {
         boolean matchesRetain(boolean retained) {
             return retained == retain;
         }
+
+        @Override
+        boolean matchesFilter(TopicPattern pattern, boolean allows) {
+            return false;
+        }
     }
 
     static final class Subscribe extends AccessRequest {
@@ -72,6 +80,13 @@ abstract sealed class AccessRequest {
         @Override
         boolean matchesTopic(TopicPattern pattern, boolean allows) {
             return allows ? pattern.covers(person, filter) : pattern.overlaps(person, filter);
+        }
+
+        @Override
+        boolean matchesFilter(TopicPattern pattern, boolean allows) {
+            TopicFilter named = pattern.filterFor(person);
+            // a client must not evade a denial by a name that yields no filter
+            return named == null ? !allows && pattern.overlaps(person, filter) : named.equals(filter);
         }
 
         @Override

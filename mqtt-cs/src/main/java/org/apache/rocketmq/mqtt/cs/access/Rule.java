@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param network from which the client connects; null: any
  * @param retain only messages with the RETAIN flag (true) or without it (false); null: both
  * @param topic null: every topic, including those that begin with {@code $}
+ * @param filter the very filter of a subscription; null: any
  */
 record Rule(
         int line,
@@ -26,7 +27,8 @@ record Rule(
         @Nullable Boolean retain,
         Qos minQos,
         Qos maxQos,
-        @Nullable TopicPattern topic) {
+        @Nullable TopicPattern topic,
+        @Nullable TopicPattern filter) {
 
     enum Actions {
         PUBLISH,
@@ -42,6 +44,7 @@ record Rule(
                 && request.qos.level() <= maxQos.level()
                 && (retain == null || request.matchesRetain(retain))
                 && (network == null || request.matchesNetwork(network, allows))
-                && (topic == null || request.matchesTopic(topic, allows));
+                && (topic == null || request.matchesTopic(topic, allows))
+                && (filter == null || request.matchesFilter(filter, allows));
     }
 }

@@ -64,7 +64,7 @@ public final class RuleAuthorizer implements Authorizer {
     @Override
     public boolean maySeeClients(Person client, TopicFilter filter, Qos qos) {
         Rule rule = rules.current().firstMatch(new AccessRequest.Subscribe(client, filter, qos));
-        return rule != null && rule.allows() && rule.topic() != null;
+        return rule != null && rule.allows() && (rule.topic() != null || rule.filter() != null);
     }
 
     @Override

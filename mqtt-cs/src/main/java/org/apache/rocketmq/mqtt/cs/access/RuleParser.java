@@ -21,6 +21,7 @@ final class RuleParser {
     private Qos minQos = Qos.AT_MOST_ONCE;
     private Qos maxQos = Qos.EXACTLY_ONCE;
     private @Nullable TopicPattern topic;
+    private @Nullable TopicPattern filter;
 
     private RuleParser() {}
 
@@ -42,7 +43,18 @@ final class RuleParser {
             throw invalid("qos>=" + minQos.level() + " qos<=" + maxQos.level(), "a QoS within both bounds");
         }
         return new Rule(
-                number, String.join(" ", words), allows, actions, user, client, network, retain, minQos, maxQos, topic);
+                number,
+                String.join(" ", words),
+                allows,
+                actions,
+                user,
+                client,
+                network,
+                retain,
+                minQos,
+                maxQos,
+                topic,
+                filter);
     }
 
     private static boolean allows(String word) {
@@ -76,11 +88,12 @@ final class RuleParser {
             case "qos<=" -> maxQos = qos(word, value);
             case "qos>=" -> minQos = qos(word, value);
             case "retain=" -> retain = retain(word, value, actions);
-            case "topic=" -> topic = topic(value, actions);
+            case "topic=" -> topic = pattern(key, value, actions);
+            case "filter=" -> filter = filter(key, value, actions);
             default ->
                 throw invalid(
                         word,
-                        "user=, client=, address=, qos<=, qos>=, retain= or topic=, directly followed by a value");
+                        "user=, client=, address=, qos<=, qos>=, retain=, topic= or filter=, directly followed by a value");
         }
     }
 
@@ -111,16 +124,22 @@ final class RuleParser {
         };
     }
 
-    private static TopicPattern topic(String value, Actions actions) {
+    private static TopicPattern filter(String key, String value, Actions actions) {
+        if (actions != Actions.SUBSCRIBE) {
+            throw invalid(key + value, "only with subscribe");
+        }
+        return pattern(key, value, actions);
+    }
+
+    private static TopicPattern pattern(String key, String value, Actions actions) {
         if (actions != Actions.PUBLISH && value.startsWith(TopicFilter.SHARED)) {
             throw invalid(
-                    "topic=" + value,
-                    "the filter without " + TopicFilter.SHARED + "name/, which also applies to groups");
+                    key + value, "the filter without " + TopicFilter.SHARED + "name/, which also applies to groups");
         }
         try {
             return TopicPattern.parse(value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("topic=" + value + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(key + value + ": " + e.getMessage(), e);
         }
     }
 

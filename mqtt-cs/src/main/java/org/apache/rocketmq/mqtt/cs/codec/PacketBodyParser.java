@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -34,8 +33,6 @@ final class PacketBodyParser {
     private static final int NO_LOCAL = 0x04;
     private static final int RETAIN_AS_PUBLISHED = 0x08;
     private static final int RESERVED_OPTIONS = 0xC0;
-
-    private static final Pattern SHARED = Pattern.compile("\\$o?share/[^/+#]+/.+");
 
     // The properties that a client may send in each packet type.
     private static final Set<Property> OF_CONNECT = EnumSet.of(
@@ -184,7 +181,8 @@ final class PacketBodyParser {
                 properties.text(Property.CONTENT_TYPE),
                 responseTopic == null ? null : responseTopic(in, responseTopic),
                 properties.binary(Property.CORRELATION_DATA),
-                properties.userProperties());
+                properties.userProperties(),
+                properties.has(Property.PAYLOAD_FORMAT));
     }
 
     private static @Nullable TopicName responseTopic(FieldReader in, String text) {
@@ -347,7 +345,7 @@ final class PacketBodyParser {
     private static Subscription subscription(FieldReader in, TopicFilter filter, int options, int identifier) {
         boolean noLocal = (options & NO_LOCAL) != 0;
         if (filter.isShared()) {
-            if (!SHARED.matcher(filter.value()).matches()) {
+            if (filter.withoutGroup() == null) {
                 in.fail(
                         Fault.Kind.PROTOCOL,
                         "shared subscription (expected: $share/name/filter) [MQTT5-4.8.2-1] [MQTT5-4.8.2-2]");

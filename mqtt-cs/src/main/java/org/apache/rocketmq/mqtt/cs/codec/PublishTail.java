@@ -23,7 +23,7 @@ public final class PublishTail implements SharedBytes {
     }
 
     static int sizeOfProperties(PublishProperties properties) {
-        int size = properties.isText() ? 2 : 0;
+        int size = properties.hasPayloadFormat() ? 2 : 0;
         if (properties.contentType() != null) {
             size += 3 + ByteBufUtil.utf8Bytes(properties.contentType());
         }
@@ -42,8 +42,8 @@ public final class PublishTail implements SharedBytes {
     /** Writes the properties and the payload unchanged [MQTT5-3.3.2-4] [MQTT5-3.3.2-15] [MQTT5-3.3.2-16] [MQTT5-3.3.2-20]. */
     static void write(ByteBuf out, Message message) {
         PublishProperties properties = message.properties();
-        if (properties.isText()) {
-            out.writeByte(Property.PAYLOAD_FORMAT.identifier).writeByte(1);
+        if (properties.hasPayloadFormat()) {
+            out.writeByte(Property.PAYLOAD_FORMAT.identifier).writeBoolean(properties.isText());
         }
         if (properties.contentType() != null) {
             out.writeByte(Property.CONTENT_TYPE.identifier);

@@ -58,8 +58,8 @@ final class ConnAckProperties {
         if (requested.wantsLimits()) {
             answer.with(Property.RECEIVE_MAXIMUM, settings.maxUnansweredPublishes())
                     .with(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketSize());
-            if (requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0) > 0) {
-                // Other clients may use aliases unasked, and send messages with old aliases again after a reconnect.
+            boolean acceptsAliases = requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0) > 0;
+            if (settings.protocol().aliasOffer().includes(connect.cleanSession(), acceptsAliases)) {
                 answer.with(Property.TOPIC_ALIAS_MAXIMUM, PacketProperties.TOPIC_ALIAS_MAXIMUM);
             }
         }

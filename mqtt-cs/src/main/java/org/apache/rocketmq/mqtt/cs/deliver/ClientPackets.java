@@ -45,8 +45,8 @@ final class ClientPackets implements MessagePackets {
     }
 
     @Override
-    public @Nullable Omission omission(Message message, Qos qos, SubscriptionOptions options) {
-        if (MessagePackets.hasExpired(message, loop.meters)) {
+    public @Nullable Omission omission(Message message, long expiresAtMillis, Qos qos, SubscriptionOptions options) {
+        if (MessagePackets.hasExpired(expiresAtMillis, loop.meters)) {
             return Omission.EXPIRED;
         }
         if (options.noLocal() && client.equals(message.publisher())) { // [MQTT5-3.8.3-3]

@@ -14,7 +14,7 @@ public final class DeliveryMeters {
     final Counter early;
     final Counter expiredAtBroker;
     final Counter missedWhileAway;
-    final Counter expired;
+    public final Counter expired;
     final Counter tooLarge;
     final Counter redelivered;
     final Counter movedToRetryQueue;

@@ -13,8 +13,19 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
  * @param group claim of the group's session
  * @param packetId packet id in the group's session; 0 for QoS 0
  * @param source identifies the message in its group
+ * @param expiresAtMillis until when a member may be sent the message, see {@link Expiry}
  */
-public record GroupMessage(Claim group, int packetId, Qos qos, Delivery.Queued source, Message message) {
+public record GroupMessage(
+        Claim group, int packetId, Qos qos, Delivery.Queued source, Message message, long expiresAtMillis) {
+
+    /** A message that expires as its publisher chose. */
+    public GroupMessage(Claim group, int packetId, Qos qos, Delivery.Queued source, Message message) {
+        this(group, packetId, qos, source, message, message.properties().expiresAtMillis());
+    }
+
+    public boolean hasExpired() {
+        return Expiry.hasPassed(expiresAtMillis);
+    }
 
     /** Moves the message from the group's session to that of a member. */
     SessionChange.Taken taken(Delivery delivery) {

@@ -29,8 +29,8 @@ final class GroupPackets implements MessagePackets {
     }
 
     @Override
-    public @Nullable Omission omission(Message message, Qos qos, SubscriptionOptions options) {
-        return MessagePackets.hasExpired(message, meters) ? Omission.EXPIRED : null;
+    public @Nullable Omission omission(Message message, long expiresAtMillis, Qos qos, SubscriptionOptions options) {
+        return MessagePackets.hasExpired(expiresAtMillis, meters) ? Omission.EXPIRED : null;
     }
 
     @Override
@@ -45,7 +45,8 @@ final class GroupPackets implements MessagePackets {
 
     @Override
     public Supplier<GroupMessage> live(StoredMessage stored, Qos qos, int packetId, Cursor cursor) {
-        GroupMessage message = new GroupMessage(group, packetId, qos, cursor.sourceOf(stored), stored.message());
+        GroupMessage message = new GroupMessage(
+                group, packetId, qos, cursor.sourceOf(stored), stored.message(), Expiry.whileConnected(stored));
         return () -> message;
     }
 

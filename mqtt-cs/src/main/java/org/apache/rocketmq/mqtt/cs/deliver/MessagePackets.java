@@ -17,9 +17,13 @@ interface MessagePackets {
     /** Whether a message must not be sent again on the same connection, and never more than the window at once. */
     boolean areMqtt5();
 
-    /** Why a message is not to be delivered, and counts as delivered; null if it is. */
+    /**
+     * Why a message is not to be delivered, and counts as delivered; null if it is.
+     *
+     * @param expiresAtMillis for this receiver, see {@link Expiry}
+     */
     @Nullable
-    Omission omission(Message message, Qos qos, SubscriptionOptions options);
+    Omission omission(Message message, long expiresAtMillis, Qos qos, SubscriptionOptions options);
 
     /** Messages of a light queue are not delivered. */
     void omitted(OmittedMessages messages);
@@ -34,10 +38,9 @@ interface MessagePackets {
         }
     }
 
-    /** Whether a message has expired [MQTT5-3.3.2-5], which is counted. Most messages never expire and need no clock. */
-    static boolean hasExpired(Message message, DeliveryMeters meters) {
-        boolean hasExpired = message.properties().expiresAtMillis() != 0
-                && message.properties().isExpired(System.currentTimeMillis());
+    /** Whether a message has expired [MQTT5-3.3.2-5], which is counted. */
+    static boolean hasExpired(long expiresAtMillis, DeliveryMeters meters) {
+        boolean hasExpired = Expiry.hasPassed(expiresAtMillis);
         if (hasExpired) {
             meters.expired.increment();
         }

@@ -92,7 +92,11 @@ public final class QueueSubscription {
         if (isPrefetched(stored.message())) {
             return Omission.RETAINED_INSTEAD;
         }
-        Omission omission = session.packets.omission(stored.message(), qos, options);
+        long expiresAt = stored.message().properties().expiresAtMillis();
+        if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
+            expiresAt = Expiry.whileConnected(stored);
+        }
+        Omission omission = session.packets.omission(stored.message(), expiresAt, qos, options);
         if (omission != null || qos != Qos.AT_MOST_ONCE || !mayBeOfAbsence(stored, broker)) {
             return omission;
         }

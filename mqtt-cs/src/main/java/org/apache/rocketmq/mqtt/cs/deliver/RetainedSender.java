@@ -269,7 +269,8 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         Qos qos = next.qos().min(query.subscription.granted); // [MQTT-3.8.4-6]
-        if (session.packets.omission(next, qos, query.subscription.options) != null) {
+        if (session.packets.omission(next, next.properties().expiresAtMillis(), qos, query.subscription.options)
+                != null) {
             query.sent();
             return false;
         }

@@ -136,7 +136,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             } else if (qos == Qos.EXACTLY_ONCE && session.writer == null && !isRemoved) { // its QoS has just changed
                 waiting.remove();
                 group.returned(this, next, Reason.UNSENT);
-            } else if (session.packets.omission(next.message(), qos, wanted.options()) != null) {
+            } else if (session.packets.omission(next.message(), next.expiresAtMillis(), qos, wanted.options())
+                    != null) {
                 waiting.remove();
                 group.returned(this, next, Reason.TOO_LARGE);
             } else if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {

@@ -6,6 +6,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
+import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.share.OrderBy;
 import org.jspecify.annotations.Nullable;
@@ -69,9 +70,18 @@ final class PendingSubscribe {
         this.undecided = requests.size();
     }
 
-    /** The answer, when all requests are decided [MQTT-3.8.4-5]. */
-    SubAck subAck() {
+    /**
+     * The answer, when all requests are decided [MQTT-3.8.4-5].
+     *
+     * @param hidesDenials whether the client is not told that it lacks a permission
+     */
+    SubAck subAck(boolean hidesDenials) {
         return new SubAck(
-                packetId, requests.stream().map(request -> request.code).toList());
+                packetId,
+                requests.stream()
+                        .map(request -> hidesDenials && request.code == ReasonCode.NOT_AUTHORIZED
+                                ? ReasonCode.UNSPECIFIED_ERROR
+                                : request.code)
+                        .toList());
     }
 }

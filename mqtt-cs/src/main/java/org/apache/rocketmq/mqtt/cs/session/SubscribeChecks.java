@@ -11,7 +11,6 @@ import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.share.GroupName;
 import org.apache.rocketmq.mqtt.cs.share.OrderBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,8 +46,10 @@ final class SubscribeChecks {
      */
     int check(Subscription requested, OrderBy order) {
         TopicFilter filter = requested.filter();
-        if (filter.isShared() && GroupName.of(filter) == null) {
-            LOG.debug("client={} filter={} refused (expected: $share/NAME/FILTER)", client.id(), filter);
+        TopicFilter topics = filter.withoutGroup();
+        if (topics == null) {
+            LOG.debug(
+                    "client={} filter={} refused (expected: $share/NAME/FILTER or $queue/FILTER)", client.id(), filter);
             return ReasonCode.TOPIC_FILTER_INVALID;
         }
         if (filter.isShared() && order.isTooLong()) {
@@ -60,19 +61,13 @@ final class SubscribeChecks {
                     OrderBy.MAX_LENGTH);
             return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
         }
-        Refusal refusal = permissions.subscribe(client.person(), filterOfTopics(filter), requested.qos());
+        Refusal refusal = permissions.subscribe(client.person(), topics, requested.qos());
         if (isAllowed(filter, refusal)) {
             return ReasonCode.SUCCESS;
         }
         return refusal != null && refusal.kind() == Refusal.Kind.OVER_LIMIT
                 ? ReasonCode.TOPIC_FILTER_INVALID
                 : ReasonCode.NOT_AUTHORIZED;
-    }
-
-    /** The filter without the name of a group. */
-    private static TopicFilter filterOfTopics(TopicFilter subscribed) {
-        GroupName group = subscribed.isShared() ? GroupName.of(subscribed) : null;
-        return group == null ? subscribed : group.filter();
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */
@@ -97,7 +92,8 @@ final class SubscribeChecks {
     Set<TopicFilter> findForbidden(Map<TopicFilter, Qos> subscriptions) {
         Set<TopicFilter> forbidden = new HashSet<>(0);
         subscriptions.forEach((filter, qos) -> {
-            if (permissions.resume(client.person(), filterOfTopics(filter), qos) != null) {
+            TopicFilter topics = filter.withoutGroup(); // null for "$queue/", which earlier builds have stored
+            if (topics == null || permissions.resume(client.person(), topics, qos) != null) {
                 forbidden.add(filter);
             }
         });

@@ -330,7 +330,7 @@ final class SubscribeFlow {
             if (pending.timeout != null) {
                 pending.timeout.cancel(false);
             }
-            answer(pending.subAck());
+            answer(pending.subAck(session.node.settings().protocol().hidesDenials()));
             session.node.events().subscribed(session, pending);
             prefetch.send(); // after each SUBSCRIBE, even if the subscription existed [MQTT-3.8.4-3]
             session.requests.answered(pending.requests.size() * REQUEST_SIZE);

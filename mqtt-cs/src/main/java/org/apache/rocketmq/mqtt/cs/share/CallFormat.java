@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** Writes and reads the values in a {@link GroupCall}. */
 final class CallFormat {
 
+    private static final int NO_PROPERTIES = 0;
+    private static final int PROPERTIES = 1;
+
+    /** Gateways of earlier builds read this as {@link #PROPERTIES}. */
+    private static final int PROPERTIES_WITH_FORMAT_0 = 2;
+
     private CallFormat() {}
 
     static void text(DataOutputStream out, String text) throws IOException {
@@ -51,7 +57,8 @@ final class CallFormat {
                 message.publisher() == null ? null : utf8(message.publisher().value()));
         PublishProperties properties = message.properties();
         boolean hasProperties = !properties.equals(PublishProperties.NONE);
-        out.writeBoolean(hasProperties);
+        boolean hasFormat0 = properties.hasPayloadFormat() && !properties.isText();
+        out.writeByte(hasFormat0 ? PROPERTIES_WITH_FORMAT_0 : hasProperties ? PROPERTIES : NO_PROPERTIES);
         if (hasProperties) {
             out.writeBoolean(properties.isText());
             out.writeLong(properties.expiresAtMillis());
@@ -101,10 +108,11 @@ final class CallFormat {
         boolean retain = in.readBoolean();
         String publisher = utf8(optional(in));
         Message message = new Message(topic, payload, qos, retain, publisher == null ? null : new ClientId(publisher));
-        return in.readBoolean() ? message.with(properties(in)) : message;
+        int kind = in.readByte();
+        return kind == NO_PROPERTIES ? message : message.with(properties(in, kind == PROPERTIES_WITH_FORMAT_0));
     }
 
-    private static PublishProperties properties(DataInputStream in) throws IOException {
+    private static PublishProperties properties(DataInputStream in, boolean hasFormat0) throws IOException {
         boolean isText = in.readBoolean();
         long expiresAtMillis = in.readLong();
         String contentType = utf8(optional(in));
@@ -116,7 +124,8 @@ final class CallFormat {
                 contentType,
                 responseTopic == null ? null : new TopicName(responseTopic),
                 correlationData == null ? null : Payload.of(correlationData),
-                list(in, each -> new UserProperty(text(each), text(each))));
+                list(in, each -> new UserProperty(text(each), text(each))),
+                hasFormat0);
     }
 
     @FunctionalInterface

@@ -45,6 +45,9 @@ final class Dealer {
         /** A member has finished a message. */
         void finished(GroupMessage message);
 
+        /** A message has expired while it waited for a member. It is finished too. */
+        void expired();
+
         /** To be answered by a call of {@link #tellMembers} soon, once for any number of messages. */
         void tellMembersSoon();
 
@@ -160,8 +163,7 @@ final class Dealer {
         } else if (reason == Reason.TOO_LARGE) {
             flight.refusedBy.add(seat);
         }
-        boolean isExpired = flight.message.message().properties().isExpired(System.currentTimeMillis());
-        if (isExpired) {
+        if (flight.message.hasExpired()) {
             finish(flight);
         } else {
             waiting.put(flight.number, flight);
@@ -226,6 +228,12 @@ final class Dealer {
         boolean isFree = open.stream().anyMatch(Seat::hasRoom);
         while (isFree && all.hasNext()) {
             Flight next = all.next();
+            if (next.message.hasExpired()) { // [MQTT5-3.3.2-5]
+                all.remove();
+                output.expired();
+                finish(next);
+                continue;
+            }
             String key = order.isKept() ? order.keyOf(next.message.message()) : null;
             Seat seat = key != null && heldKeys.contains(key) ? null : choose(next, key, open);
             if (seat != null) {

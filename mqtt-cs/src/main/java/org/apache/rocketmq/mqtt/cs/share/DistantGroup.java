@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
@@ -223,7 +224,10 @@ final class DistantGroup implements GroupConnection {
             answer(new Answer(place.number, null, entry));
         } else {
             Claim group = new Claim(name.session(), entry.epoch());
-            place.member.take(List.of(new GroupMessage(group, entry.packetId(), entry.qos(), source, stored.get())));
+            // the other gateway gives no expired messages
+            long expiresAt = Expiry.whileConnected(stored.get(), System.currentTimeMillis());
+            place.member.take(
+                    List.of(new GroupMessage(group, entry.packetId(), entry.qos(), source, stored.get(), expiresAt)));
         }
     }
 

@@ -32,6 +32,9 @@ final class DistantMembers {
     private final LongSupplier clock;
     private final Map<String, Gateway> gateways = new HashMap<>();
 
+    /** Gateways whose members may not have left by themselves, and that have not named their members since. */
+    private final Set<String> lost = new HashSet<>(0);
+
     private static final class Gateway {
         final long incarnation;
         final Map<Long, Member> members = new HashMap<>();
@@ -131,7 +134,15 @@ final class DistantMembers {
         Set<Long> gone = new HashSet<>(present.members.keySet());
         gone.removeAll(named);
         gone.forEach(number -> leave(present, number, true));
+        if (!named.isEmpty()) {
+            lost.remove(node);
+        }
         changed();
+    }
+
+    /** Whether other gateways have members, or may have some that this one cannot reach. */
+    boolean mayExist() {
+        return !gateways.isEmpty() || !lost.isEmpty();
     }
 
     private void changed() {
@@ -142,6 +153,9 @@ final class DistantMembers {
     private void leave(Gateway gateway, long number, boolean isDoubtful) {
         Member member = gateway.members.remove(number);
         if (member != null) {
+            if (isDoubtful) {
+                lost.add(member.node);
+            }
             holder.leave(member, isDoubtful);
         }
     }

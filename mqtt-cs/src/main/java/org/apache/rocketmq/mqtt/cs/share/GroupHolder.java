@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -253,6 +254,11 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     }
 
     @Override
+    public void expired() {
+        loop.node().deliveryMeters().expired.increment();
+    }
+
+    @Override
     public void tellMembersSoon() {
         if (!willTell) {
             willTell = true;
@@ -268,18 +274,27 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         session.setWritable(writable);
     }
 
-    /** The session waits for the next member, on any gateway, until it expires. */
+    /** The session waits for the next member, on any gateway, until it expires, unless the group ends now. */
     @Override
     public void close() {
-        if (!closed) {
-            stop();
-            Duration expiry = session.hadStoredMember()
-                    ? loop.node().settings().sessionExpiry()
-                    : loop.node().settings().sharedGroupExpiry();
-            if (next != null) {
-                next.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
-            }
-            session.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
+        if (closed) {
+            return;
         }
+        ConnectSettings settings = loop.node().settings();
+        boolean mayEnd = settings.protocol().endsEmptyGroups() && joining == null && !distant.mayExist();
+        stop();
+        Duration expiry = settings.sharedGroupExpiry();
+        if (session.hadStoredMember()) {
+            expiry = settings.sessionExpiry();
+            if (mayEnd) {
+                session.lastConnectedMemberLeft();
+            }
+        } else if (mayEnd) {
+            expiry = Duration.ZERO;
+        }
+        if (next != null) {
+            next.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
+        }
+        session.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
     }
 }

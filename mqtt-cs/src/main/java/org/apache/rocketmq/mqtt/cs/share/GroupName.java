@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a group of clients with a shared subscription: all that subscribe to {@code $share/NAME/FILTER}, with the same
  * name and filter (MQTT 5.0 section 4.8.2). {@code $oshare/NAME/FILTER} is the same group, and asks it to keep the order of
- * each topic.
+ * each topic. {@code $queue/FILTER} is short for {@code $share/$queue/FILTER}.
  */
 public record GroupName(String name, TopicFilter filter) {
 
@@ -28,14 +34,30 @@ public record GroupName(String name, TopicFilter filter) {
      * [MQTT5-4.8.2-1] [MQTT5-4.8.2-2].
      */
     public static @Nullable GroupName of(TopicFilter subscribed) {
-        String value = subscribed.value();
-        int nameAt = value.indexOf('/') + 1;
-        int nameEnd = value.indexOf('/', nameAt);
-        if (nameEnd <= nameAt || nameEnd == value.length() - 1) {
+        TopicFilter filter = subscribed.withoutGroup();
+        if (filter == null) {
             return null;
         }
-        String name = value.substring(nameAt, nameEnd);
-        return name.equals("+") ? null : new GroupName(name, new TopicFilter(value.substring(nameEnd + 1)));
+        String value = subscribed.value();
+        int nameEnd = value.length() - filter.value().length() - 1;
+        return new GroupName(value.substring(value.lastIndexOf('/', nameEnd - 1) + 1, nameEnd), filter);
+    }
+
+    /** Whether a stored session subscribes to the group, connected or not. Each of its filters is a route. */
+    boolean hasStoredMember(RouteTable routes) {
+        List<String> spellings =
+                new ArrayList<>(List.of(toString(), TopicFilter.SHARED_IN_ORDER + name + "/" + filter));
+        if (TopicFilter.QUEUE.equals(name + "/")) {
+            spellings.add(TopicFilter.QUEUE + filter);
+        }
+        Set<String> found = new HashSet<>();
+        for (String spelling : spellings) {
+            String topic = spelling.replace('+', 'x').replace('#', 'x'); // routes are found by a topic that they match
+            if (TopicName.fault(topic) == null) {
+                routes.match(new TopicName(topic), route -> found.add(route.value()));
+            }
+        }
+        return spellings.stream().anyMatch(found::contains);
     }
 
     /** The client id under which the store keeps the group's session. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -51,6 +52,9 @@ final class GroupSession extends ChannelDuplexHandler {
 
     /** The stored session has this subscription, which matches no topic, if the session of a member was ever stored. */
     private static final TopicFilter OF_STORED_MEMBER = new TopicFilter("$stored-member");
+
+    /** The stored session has this subscription after the last connected member has left, if empty groups end. */
+    private static final TopicFilter WITHOUT_CONNECTED_MEMBER = new TopicFilter("$no-connected-member");
 
     private final GroupName name;
     private final EventLoopServices loop;
@@ -120,9 +124,12 @@ final class GroupSession extends ChannelDuplexHandler {
 
     private void begin(Owned owned) {
         Claim claim = owned.claimed().claim();
-        SessionState state = owned.claimed().state().after(owned.unwritten());
+        SessionState stored = owned.claimed().state().after(owned.unwritten());
+        List<SessionChange> first = firstChanges(stored);
+        SessionState state = stored.after(first);
         SessionWriter opened = new SessionWriter(loop.commits(), claim, channel, owned.unwritten(), this::failed);
         SessionDelivery started = SessionDelivery.ofGroup(loop.delivery(), channel, claim, opened, MAX_IN_FLIGHT);
+        first.forEach(opened::add);
         writer = opened;
         delivery = started;
         order = OrderBy.of(state.subscriptions().keySet());
@@ -143,6 +150,35 @@ final class GroupSession extends ChannelDuplexHandler {
                 call(() -> queues.startPoint(name.filter()), from -> subscribe(from, opened, started));
             }
         });
+    }
+
+    /**
+     * Empties the stored session if the group has ended: the metadata does not tell a group when the last stored session
+     * with its subscription ends. The routes of this gateway are at least as new as the claim.
+     */
+    private List<SessionChange> firstChanges(SessionState stored) {
+        if (!stored.subscriptions().containsKey(WITHOUT_CONNECTED_MEMBER)) {
+            return List.of();
+        }
+        if (!loop.node().settings().protocol().endsEmptyGroups()
+                || name.hasStoredMember(loop.node().ports().routes())) {
+            return List.of(unsubscribed(WITHOUT_CONNECTED_MEMBER));
+        }
+        return Stream.concat(
+                        stored.subscriptions().keySet().stream().map(this::unsubscribed),
+                        stored.inflight().stream().map(sent -> new SessionChange.Completed(sent.packetId())))
+                .toList();
+    }
+
+    private SessionChange unsubscribed(TopicFilter filter) {
+        return new SessionChange.Unsubscribed(filter, queues.queueOf(filter));
+    }
+
+    /** From now on the group exists only as long as a stored session subscribes to it. */
+    void lastConnectedMemberLeft() {
+        if (writer != null && !ended) {
+            writer.add(mark(WITHOUT_CONNECTED_MEMBER));
+        }
     }
 
     private <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> then) {
@@ -175,7 +211,7 @@ final class GroupSession extends ChannelDuplexHandler {
     void storeOrder(OrderBy wanted) {
         if (writer != null && !ended && !wanted.equals(order)) {
             if (order.isKept()) {
-                writer.add(new SessionChange.Unsubscribed(order.stored(), queues.queueOf(order.stored())));
+                writer.add(unsubscribed(order.stored()));
             }
             writer.add(mark(wanted.stored()));
             order = wanted;

@@ -260,4 +260,20 @@ final class RuleSetTest {
         Person who = new Person(new ClientId("x".repeat(65_535)), "", "10.0.0.1");
         assertThat(rules.publish(who, "devices/x")).isFalse();
     }
+
+    @Test
+    void aRuleWithAFilterAppliesToThisFilterOnly() {
+        TestRules rules = TestRules.of("deny subscribe filter=#", "deny subscribe filter=a/%c", "allow both");
+        assertThat(rules.subscribe(ALICE, "#")).isFalse();
+        assertThat(rules.subscribe(ALICE, "a/pump-1")).isFalse();
+        assertThat(rules.subscribe(ALICE, "a/pump-2")).isTrue();
+        assertThat(rules.subscribe(ALICE, "a/+")).isTrue();
+        assertThat(rules.publish(ALICE, "a/pump-1")).isTrue();
+        assertThat(rules.subscribe(person("alice", "x/y"), "a/x/y")).isFalse();
+
+        TestRules allowing = TestRules.of("allow subscribe filter=a/%c/#");
+        assertThat(allowing.subscribe(ALICE, "a/pump-1/#")).isTrue();
+        assertThat(allowing.subscribe(ALICE, "a/pump-1/b")).isFalse();
+        assertThat(allowing.subscribe(person("alice", "+"), "a/+/#")).isFalse();
+    }
 }

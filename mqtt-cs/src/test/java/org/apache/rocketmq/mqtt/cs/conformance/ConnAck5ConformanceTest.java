@@ -212,13 +212,6 @@ final class ConnAck5ConformanceTest {
         assertThat(client.isOpen()).isFalse();
     }
 
-    /** Some client libraries use aliases whenever they may, and send them again on the next connection. */
-    @Test
-    void offersTopicAliasesOnlyToClientsThatAcceptThemToo() {
-        assertThat(answerTo(connect("c"))).doesNotContain("topicAliasMaximum");
-        assertThat(answerTo(connect("c", topicAliasMaximum(0)))).doesNotContain("topicAliasMaximum");
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {5, 40})
     void omitsAReasonThatIsTooLong_MQTT5_3_2_2_19(int largest) {

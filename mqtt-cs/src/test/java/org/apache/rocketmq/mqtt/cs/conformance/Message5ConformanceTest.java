@@ -137,11 +137,80 @@ final class Message5ConformanceTest {
         TestClient client = subscriber("c", qos);
         TestClient old = gateway.connect("old");
         old.subscribe("a", qos);
-        storeExpiring("late", qos, -1);
+        storeExpiring("late", qos, -60_000);
         gateway.store("a", "m", 0);
         assertThat(received(client)).containsExactly("PUBLISH q0 a m");
         assertThat(old.received()).containsExactly("PUBLISH q0 a m");
         assertThat(gateway.gauge("mqtt_inflight")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void connectedSubscribersGetAMessageWithoutLifetime(int qos) {
+        TestClient plain = subscriber("plain", qos);
+        TestClient member = connected(gateway, connect("member"));
+        subscribe(member, "$share/g/a", qos);
+        TestClient resumed = StoredSession5.begin(gateway);
+        subscribe(resumed, "a", qos);
+        resumed.drop();
+        publisher.send(publish("a", "while away", 1, 1, messageExpiry(0)));
+        assertThat(received(plain)).hasSize(1);
+        assertThat(received(member)).hasSize(1);
+        resumed = StoredSession5.resume(gateway);
+        assertThat(StoredSession5.afterConnAck(resumed)).isEmpty();
+
+        publisher.send(publish("a", "now", 2, 2, messageExpiry(0)));
+        assertThat(List.of(plain, member, resumed))
+                .allSatisfy(client -> assertThat(received(client))
+                        .singleElement()
+                        .asString()
+                        .startsWith("PUBLISH q" + qos)
+                        .endsWith("a now {messageExpiry=0}"));
+    }
+
+    @Test
+    void aGroupKeepsNoMessageWithoutLifetimeForItsNextMember_MQTT5_3_3_2_5() {
+        TestClient first = connected(gateway, connect("first"));
+        subscribe(first, "$share/g/a", 1);
+        first.drop();
+        gateway.run();
+        publisher.send(publish("a", "late", 1, 1, messageExpiry(0)), publish("a", "kept", 1, 2));
+        TestClient next = connected(gateway, connect("next"));
+        next.send(Bytes5.subscribe(1, "$share/g/a", 1));
+        assertThat(received(next))
+                .filteredOn(packet -> packet.startsWith("PUBLISH"))
+                .containsExactly("PUBLISH q1 id=1 a kept");
+    }
+
+    @Test
+    void aWillKeepsPayloadFormat0AndNeedsNoLifetime() {
+        TestClient client = subscriber("c", 0);
+        byte[] properties = Bytes5.properties(payloadFormat(0), messageExpiry(0));
+        connected(
+                        gateway,
+                        Bytes5.connect(
+                                Bytes5.CLEAN_START | Bytes5.WILL,
+                                0,
+                                Bytes5.properties(),
+                                Bytes.text("device"),
+                                properties,
+                                Bytes.text("a"),
+                                Bytes.text("gone")))
+                .drop();
+        assertThat(received(client))
+                .singleElement()
+                .asString()
+                .contains("a gone", "messageExpiry=0", "payloadFormat=0");
+    }
+
+    @Test
+    void sendsPayloadFormat0Unaltered_MQTT5_3_3_2_4() {
+        TestClient live = subscriber("live", 0);
+        publisher.send(retain("a", "m", payloadFormat(0)), publish("a", "m"));
+        assertThat(received(live)).containsExactly("PUBLISH q0 a m {payloadFormat=0}", "PUBLISH q0 a m");
+        TestClient later = connected(gateway, connect("later"));
+        later.send(Bytes5.subscribe(1, "a", 0));
+        assertThat(received(later)).last().isEqualTo("PUBLISH q0 retain a m {payloadFormat=0}");
     }
 
     @Test
@@ -164,7 +233,7 @@ final class Message5ConformanceTest {
         TestClient client = connected(gateway, connect("c", receiveMaximum(1)));
         subscribe(client, "a", 1);
         gateway.store("a", "first", 1);
-        storeExpiring("late", 1, -1);
+        storeExpiring("late", 1, -60_000);
         gateway.store("a", "last", 1);
         assertThat(received(client)).containsExactly("PUBLISH q1 id=1 a first");
         client.send(Bytes.pubAck(1));

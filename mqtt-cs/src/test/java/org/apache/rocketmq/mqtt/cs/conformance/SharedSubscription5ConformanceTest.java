@@ -38,7 +38,7 @@ final class SharedSubscription5ConformanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$share//a", "$share/+/a", "$share/g", "$share/g/", "$oshare//a"})
+    @ValueSource(strings = {"$share//a", "$share/+/a", "$share/g", "$share/g/", "$oshare//a", "$share/#", "$queue/"})
     void refusesAGroupWithoutNameOrFilter_MQTT5_4_8_2_1_MQTT5_4_8_2_2(String filter) {
         one.send(Bytes5.subscribe(1, filter, 0));
         assertThat(received(one)).singleElement().asString().startsWith("DISCONNECT 0x82");

@@ -30,6 +30,7 @@ final class DealerTest {
 
     private final List<GroupMessage> finished = new ArrayList<>();
     private boolean writable;
+    private int expired;
     private long lastOffset;
 
     private Dealer dealer(Distribution distribution) {
@@ -42,6 +43,11 @@ final class DealerTest {
         @Override
         public void finished(GroupMessage message) {
             finished.add(message);
+        }
+
+        @Override
+        public void expired() {
+            expired++;
         }
 
         @Override
@@ -317,5 +323,20 @@ final class DealerTest {
                         .isSorted();
             }
         }
+    }
+
+    @Test
+    void givesNoMessageThatHasExpiredWhileItWaited_MQTT5_3_3_2_5() {
+        Dealer dealer = dealer(Distribution.FREE_WINDOW);
+        GroupMessage first = message("a");
+        GroupMessage late = new GroupMessage(GROUP, first.packetId(), first.qos(), first.source(), first.message(), 1);
+        dealer.deal(late);
+        deal(dealer, "b");
+        Member member = new Member("member", 5);
+        dealer.join(member);
+        dealer.tellMembers();
+        assertThat(member.payloads()).containsExactly("b1");
+        assertThat(finished).containsExactly(late);
+        assertThat(expired).isOne();
     }
 }

@@ -12,8 +12,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
@@ -133,6 +137,22 @@ final class DistantGroupTest {
     void releasesAllResources() {
         clients.forEach(TestClient::drop);
         gateways.close();
+    }
+
+    @Test
+    void aMemberGetsAMessageWithoutLifetime() {
+        TestClient one = connect(here, "one");
+        one.subscribe(SHARED, 1);
+        TestClient two = connect(there, "two");
+        two.send(subscribe(1, SHARED, 1));
+        gateways.run();
+        assertThat(two.received()).containsExactly("SUBACK 1 [1]");
+        one.drop();
+        gateways.run();
+        fakes.store.append(new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.AT_LEAST_ONCE, false, null)
+                .with(PublishProperties.NONE.expiringAt(System.currentTimeMillis())));
+        gateways.run();
+        assertThat(two.payloads()).containsExactly("m");
     }
 
     @Test

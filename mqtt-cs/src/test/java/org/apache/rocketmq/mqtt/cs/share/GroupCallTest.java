@@ -53,7 +53,12 @@ final class GroupCallTest {
                                 new Answer(1, Reason.TOO_LARGE, ENTRY),
                                 new Answer(2, Reason.SILENT, ENTRY),
                                 new Answer(2, Reason.UNSENT, ENTRY))),
-                new GroupCall.Give(GROUP, 1, List.of(ENTRY, with(MESSAGE), with(MESSAGE.with(PROPERTIES)))));
+                new GroupCall.Give(GROUP, 1, List.of(ENTRY, with(MESSAGE), with(MESSAGE.with(PROPERTIES)))),
+                new GroupCall.Give(
+                        GROUP,
+                        1,
+                        List.of(with(
+                                MESSAGE.with(new PublishProperties(false, 0, null, null, null, List.of(), true))))));
     }
 
     private static Entry with(Message message) {

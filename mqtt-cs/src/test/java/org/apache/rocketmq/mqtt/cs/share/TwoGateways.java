@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.share;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -14,8 +15,12 @@ final class TwoGateways {
     final TestGateway there;
 
     TwoGateways(FakePorts fakes, Ports portsOfThere) {
-        here = new TestGateway(fakes, ConnectSettings.builder());
-        there = new TestGateway(fakes, portsOfThere, ConnectSettings.builder());
+        this(fakes, portsOfThere, settings -> {});
+    }
+
+    TwoGateways(FakePorts fakes, Ports portsOfThere, Consumer<ConnectSettings.Builder> settings) {
+        here = new TestGateway(fakes, ConnectSettings.builder().with(settings));
+        there = new TestGateway(fakes, portsOfThere, ConnectSettings.builder().with(settings));
     }
 
     void run() {

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -38,6 +39,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
 
     private final List<EventBuffer> buffers = new ArrayList<>();
     private final EventHistory history;
+    private @Nullable FiguresPublisher figuresPublisher;
     private @Nullable Webhook webhook;
     private @Nullable TopicFollower webhookSender;
 
@@ -93,6 +95,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         if (settings.figures()) {
             FiguresPublisher publisher =
                     new FiguresPublisher(figures, gateways.nodes(), gateways.peers(), messages, scheduler);
+            figuresPublisher = publisher;
             routes.listen(publisher);
             gateways.duties().join(FIGURES_DUTY, publisher);
         }
@@ -115,6 +118,11 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
                 buffer.add(event);
             }
         }
+    }
+
+    /** The retained messages for new subscribers: those of a store, and the figures of the cluster if they are published. */
+    public RetainedStore withFigures(RetainedStore store) {
+        return figuresPublisher == null ? store : new RetainedFigures(store, figuresPublisher::latest);
     }
 
     public StoredClientEvents stored() {

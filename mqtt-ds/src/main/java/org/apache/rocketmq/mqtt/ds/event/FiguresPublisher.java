@@ -3,12 +3,14 @@ package org.apache.rocketmq.mqtt.ds.event;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes the sums of the figures of all gateways every ten seconds, and soon after a new subscription, while someone
- * subscribes to them. One gateway does it for the cluster. The scheduler's thread owns the state.
+ * subscribes to them. One gateway does it for the cluster, and tells the others the figures for their new subscribers. The scheduler's thread owns the state.
  */
 final class FiguresPublisher implements Duty, RouteListener {
 
@@ -38,6 +40,9 @@ final class FiguresPublisher implements Duty, RouteListener {
 
     /** The new subscription must have found its start by then. */
     private static final long AFTER_SUBSCRIPTION_MILLIS = 1_000;
+
+    /** How long new subscribers share the same figures, which limits the work that they cause. */
+    private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final FigureSource source;
     private final Nodes nodes;
@@ -50,6 +55,8 @@ final class FiguresPublisher implements Duty, RouteListener {
     private long lastNanos = startNanos;
     private volatile BooleanSupplier mayPublish = () -> false;
     private @Nullable RepeatingTask task;
+    private @Nullable CompletionStage<Map<String, String>> latest;
+    private long latestNanos;
 
     FiguresPublisher(FigureSource source, Nodes nodes, Peers peers, SystemMessages messages, Scheduler scheduler) {
         this.source = source;
@@ -61,6 +68,67 @@ final class FiguresPublisher implements Duty, RouteListener {
                 Service.FIGURES,
                 (node, request) -> CompletableFuture.completedStage(
                         NodeFigures.read(source.metrics()).encode()));
+        peers.serve(
+                Service.CLUSTER_FIGURES,
+                (node, request) -> mayPublish.getAsBoolean()
+                        ? latest().thenApply(FiguresPublisher::encode)
+                        : CompletableFuture.completedStage(Payload.EMPTY));
+    }
+
+    /** The present figures, by their topics without {@link SystemTopics#FIGURES}. Any thread. */
+    CompletionStage<Map<String, String>> latest() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletionStage<Map<String, String>> texts = started.thenCompose(onScheduler -> refreshed());
+        scheduler.after(0, () -> started.complete(null));
+        return texts;
+    }
+
+    private CompletionStage<Map<String, String>> refreshed() {
+        if (latest == null || System.nanoTime() - latestNanos > FRESH_NANOS) {
+            latestNanos = System.nanoTime();
+            latest = mayPublish.getAsBoolean()
+                    ? compute()
+                    : askPublisher()
+                            .thenCompose(told -> told.isEmpty() ? compute() : CompletableFuture.completedStage(told));
+        }
+        return latest;
+    }
+
+    /** Only the publishing gateway knows the averages and the maximum. Empty if no gateway tells figures. */
+    private CompletionStage<Map<String, String>> askPublisher() {
+        CompletableFuture<Map<String, String>> told = new CompletableFuture<>();
+        List<CompletionStage<Void>> answers = others().map(node -> peers.ask(
+                                node, Service.CLUSTER_FIGURES, Payload.EMPTY)
+                        .thenAccept(answer -> {
+                            if (!answer.isEmpty()) {
+                                told.complete(decode(answer));
+                            }
+                        })
+                        .exceptionally(fault -> {
+                            LOG.debug("node={} does not tell the figures of the cluster", node, fault);
+                            return null;
+                        }))
+                .toList();
+        CompletionStage<Void> unused = Stages.all(answers).thenRun(() -> told.complete(Map.of()));
+        return told;
+    }
+
+    private Stream<String> others() {
+        return nodes.living().stream().map(Nodes.Node::name).filter(node -> !node.equals(nodes.self()));
+    }
+
+    /** A line for each figure: its name, a tab and its text. */
+    private static Payload encode(Map<String, String> texts) {
+        StringBuilder lines = new StringBuilder();
+        texts.forEach(
+                (name, text) -> lines.append(name).append('\t').append(text).append('\n'));
+        return Payload.ofUtf8(lines.toString());
+    }
+
+    private static Map<String, String> decode(Payload lines) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        lines.utf8().lines().map(line -> line.split("\t", 2)).forEach(parts -> texts.put(parts[0], parts[1]));
+        return texts;
     }
 
     @Override
@@ -100,7 +168,7 @@ final class FiguresPublisher implements Duty, RouteListener {
         }
     }
 
-    private static boolean isForFigures(TopicFilter filter) {
+    static boolean isForFigures(TopicFilter filter) {
         return filter.firstLevel().equals("$SYS") && !SystemTopics.showsClients(filter.value());
     }
 
@@ -108,27 +176,34 @@ final class FiguresPublisher implements Duty, RouteListener {
         if (!mayPublish.getAsBoolean() || filters.get() == 0) {
             return;
         }
-        CompletionStage<Void> unused = sum().thenCombine(source.stored().get(), this::sample)
-                .thenAccept(sample -> scheduler.after(0, () -> publish(sample)))
+        CompletionStage<Void> unused = compute().thenAccept(this::publish).exceptionally(fault -> {
+            LOG.debug("figures of the cluster are not published now", fault);
+            return null;
+        });
+    }
+
+    private CompletionStage<Map<String, String>> compute() {
+        CompletableFuture<Map<String, String>> texts = new CompletableFuture<>();
+        CompletionStage<?> unused = sum().thenCombine(source.stored().get(), this::sample)
+                .thenAccept(sample -> scheduler.after(0, () -> texts.complete(textsOf(sample))))
                 .exceptionally(fault -> {
-                    LOG.debug("figures of the cluster are not published now", fault);
+                    texts.completeExceptionally(fault);
                     return null;
                 });
+        return texts;
     }
 
     /** Adds up the figures of all gateways that answer. */
     private CompletionStage<NodeFigures> sum() {
         List<CompletableFuture<NodeFigures>> all = new ArrayList<>();
         all.add(CompletableFuture.completedFuture(NodeFigures.read(source.metrics())));
-        nodes.living().stream()
-                .filter(node -> !node.name().equals(nodes.self()))
-                .forEach(node -> all.add(peers.ask(node.name(), Service.FIGURES, Payload.EMPTY)
-                        .thenApply(NodeFigures::decode)
-                        .exceptionally(fault -> {
-                            LOG.debug("node={} does not tell its figures", node.name(), fault);
-                            return new NodeFigures(Map.of());
-                        })
-                        .toCompletableFuture()));
+        others().forEach(node -> all.add(peers.ask(node, Service.FIGURES, Payload.EMPTY)
+                .thenApply(NodeFigures::decode)
+                .exceptionally(fault -> {
+                    LOG.debug("node={} does not tell its figures", node, fault);
+                    return new NodeFigures(Map.of());
+                })
+                .toCompletableFuture()));
         return Stages.all(all)
                 .thenApply(done ->
                         all.stream().map(CompletableFuture::join).reduce(new NodeFigures(Map.of()), NodeFigures::plus));
@@ -139,11 +214,16 @@ final class FiguresPublisher implements Duty, RouteListener {
         return new ClusterFigures.Sample(sums, stored.sessions(), stored.retained(), source.version(), uptime);
     }
 
-    private void publish(ClusterFigures.Sample sample) {
+    private Map<String, String> textsOf(ClusterFigures.Sample sample) {
         long now = System.nanoTime();
         Duration sinceLast = Duration.ofNanos(now - lastNanos);
         lastNanos = now;
-        figures.texts(sample, sinceLast).forEach((name, text) -> {
+        return figures.texts(sample, sinceLast);
+    }
+
+    private void publish(Map<String, String> texts) {
+        long now = System.nanoTime();
+        texts.forEach((name, text) -> {
             CompletionStage<Void> unused = messages.publish(
                             new TopicName(SystemTopics.FIGURES + name),
                             text,

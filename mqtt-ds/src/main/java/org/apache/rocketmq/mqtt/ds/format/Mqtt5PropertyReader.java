@@ -54,8 +54,15 @@ final class Mqtt5PropertyReader {
     }
 
     private PublishProperties read() {
+        String format = payloadFormat();
         return new PublishProperties(
-                isText(), expiresAt(), contentType(), responseTopic(), correlationData(), userProperties());
+                "1".equals(format),
+                expiresAt(),
+                contentType(),
+                responseTopic(),
+                correlationData(),
+                userProperties(),
+                format != null);
     }
 
     private JsonObject objectIn(String json) {
@@ -80,12 +87,13 @@ final class Mqtt5PropertyReader {
         return element != null && element.isJsonPrimitive() ? element.getAsString() : stored.getProperty(name);
     }
 
-    private boolean isText() {
+    private @Nullable String payloadFormat() {
         String format = text(MessageProperties.PAYLOAD_FORMAT);
         if (format != null && !format.equals("0") && !format.equals("1")) {
             fault(MessageProperties.PAYLOAD_FORMAT, format, "0 or 1");
+            return null;
         }
-        return "1".equals(format);
+        return format;
     }
 
     private long expiresAt() {

@@ -51,8 +51,8 @@ final class Mqtt5PropertyWriter {
         if (from.expiresAtMillis() != 0) {
             put(MessageProperties.EXPIRES_AT, Long.toString(from.expiresAtMillis()));
         }
-        if (from.isText()) {
-            put(MessageProperties.PAYLOAD_FORMAT, "1");
+        if (from.hasPayloadFormat()) {
+            put(MessageProperties.PAYLOAD_FORMAT, from.isText() ? "1" : "0");
         }
         if (from.contentType() != null) {
             put(MessageProperties.CONTENT_TYPE, from.contentType());

@@ -51,6 +51,13 @@ final class Mqtt5PropertiesTest {
     }
 
     @Test
+    void keepsPayloadFormat0_MQTT5_3_3_2_4() {
+        PublishProperties bytes = new PublishProperties(false, 0, null, null, null, List.of(), true);
+        assertThat(encode("a", bytes).properties()).containsEntry("mqttPayloadFormat", "0");
+        assertThat(roundTrip(message("a", "hello", bytes)).properties()).isEqualTo(bytes);
+    }
+
+    @Test
     void keepsTheOrderAndDuplicatesOfUserProperties_MQTT5_3_3_2_18() {
         List<UserProperty> read =
                 roundTrip(message("a", "hello", FULL)).properties().userProperties();

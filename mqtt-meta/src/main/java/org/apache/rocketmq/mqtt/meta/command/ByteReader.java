@@ -44,6 +44,15 @@ public final class ByteReader {
         throw new IllegalArgumentException("number of more than ten bytes");
     }
 
+    /** Whether the next number was written with {@link ByteWriter#padNumber}. Does not consume it. */
+    boolean isNumberPadded() {
+        int last = bytes.position();
+        while (last < bytes.limit() && bytes.get(last) < 0) {
+            last++;
+        }
+        return last > bytes.position() && last < bytes.limit() && bytes.get(last) == 0;
+    }
+
     /** Reads the version of the format that follows. Refuses a version that this build does not know. */
     public int version(String name, int newest) {
         int version = u8();

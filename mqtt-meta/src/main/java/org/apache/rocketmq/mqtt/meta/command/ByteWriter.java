@@ -38,6 +38,12 @@ public final class ByteWriter {
         return u8((int) rest);
     }
 
+    /** Extends the number that was just written by a zero byte, which does not change its value. */
+    void padNumber() {
+        bytes[size - 1] |= (byte) 0x80;
+        u8(0);
+    }
+
     /** Writes the length and the UTF-8 bytes. */
     public ByteWriter text(String value) {
         return block(value.getBytes(StandardCharsets.UTF_8));

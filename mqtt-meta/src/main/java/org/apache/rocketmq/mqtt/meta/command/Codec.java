@@ -67,7 +67,7 @@ public final class Codec<T> {
         this.check = check;
     }
 
-    void write(ByteWriter out, T value) {
+    void write(ByteWriter out, @Nullable T value) {
         writer.accept(out, value);
     }
 

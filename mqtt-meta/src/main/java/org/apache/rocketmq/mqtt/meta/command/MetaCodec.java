@@ -51,14 +51,7 @@ public final class MetaCodec {
     private static final Codec<QueueName> QUEUE = TEXT.as(QueueName::new, QueueName::value);
 
     private static final Codec<Claim> CLAIM = record(Claim.class, CLIENT, I64);
-    public static final Codec<PublishProperties> PROPERTIES = record(
-            PublishProperties.class,
-            FLAG,
-            I64,
-            TEXT.optional(),
-            TOPIC.optional(),
-            PAYLOAD.optional(),
-            record(PublishProperties.UserProperty.class, TEXT, TEXT).list());
+    public static final Codec<PublishProperties> PROPERTIES = PropertiesFormat.CODEC;
 
     /** Formats whose names end with 5 also contain what MQTT 5.0 added. Values without such parts use the others. */
     public static final Codec<Will> WILL = record(

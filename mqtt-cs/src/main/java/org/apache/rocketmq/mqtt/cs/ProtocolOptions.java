@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs;
+
+/**
+ * Choices that MQTT leaves to the server, and in which clients expect different things.
+ *
+ * @param aliasOffer which clients may use topic aliases
+ * @param endsEmptyGroups whether a shared group ends with the subscription of its last member (MQTT 5.0 section 4.8.2)
+ * @param hidesDenials whether a denied subscription gets the reason code 0x80 instead of 0x87
+ */
+public record ProtocolOptions(AliasOffer aliasOffer, boolean endsEmptyGroups, boolean hidesDenials) {
+
+    public static final ProtocolOptions DEFAULT = new ProtocolOptions(AliasOffer.AUTO, false, false);
+
+    /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
+    public enum AliasOffer {
+        ALWAYS,
+        /**
+         * Clients that start clean, or accept aliases themselves. Paho for Java uses aliases unasked, and without Clean
+         * Start it sends messages again with the aliases of its last connection.
+         */
+        AUTO,
+        /** Clients that accept aliases themselves. */
+        MUTUAL;
+
+        public boolean includes(boolean cleanStart, boolean acceptsAliases) {
+            return switch (this) {
+                case ALWAYS -> true;
+                case AUTO -> cleanStart || acceptsAliases;
+                case MUTUAL -> acceptsAliases;
+            };
+        }
+    }
+}

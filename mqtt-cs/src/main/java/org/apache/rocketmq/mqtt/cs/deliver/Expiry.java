@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+
+/**
+ * Decides until when a message is delivered. Its way through the broker takes time, which must not use up a very short
+ * Message Expiry Interval: a publisher that sends 0 means the subscribers that are connected now. Times are Unix
+ * milliseconds; 0: never.
+ */
+public final class Expiry {
+
+    /** How long a connected subscriber has to take a message, at least. */
+    private static final long LEAST_MILLIS = 2_000;
+
+    /** A message is late if it expired longer ago, for example during an outage of the broker. */
+    private static final long MOST_OVERDUE_MILLIS = 5_000;
+
+    private Expiry() {}
+
+    /** For a subscriber that was connected when the message was stored. */
+    static long whileConnected(StoredMessage stored) {
+        return stored.attempts() > 0
+                ? stored.message().properties().expiresAtMillis()
+                : whileConnected(stored.message(), stored.storedAtMillis());
+    }
+
+    /** For a subscriber that was connected when the message became available. */
+    public static long whileConnected(Message message, long availableAtMillis) {
+        long expiresAt = message.properties().expiresAtMillis();
+        long least = availableAtMillis + LEAST_MILLIS;
+        return expiresAt == 0 || expiresAt >= least ? expiresAt : Math.min(least, expiresAt + MOST_OVERDUE_MILLIS);
+    }
+
+    /** Most messages never expire and need no clock. */
+    static boolean hasPassed(long expiresAtMillis) {
+        return expiresAtMillis != 0 && expiresAtMillis <= System.currentTimeMillis();
+    }
+}
