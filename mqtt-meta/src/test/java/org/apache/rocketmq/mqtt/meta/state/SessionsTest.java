@@ -102,7 +102,7 @@ final class SessionsTest extends StateTestBase {
         for (int client = 0; client < 6; client++) {
             ClientId id = new ClientId("client-" + client);
             SessionState expected = memory.state(id);
-            Claimed claimed = writer.claim("n1", id.value(), false, null);
+            Claimed claimed = writer.claim("n1", id.value(), false, ClaimRequest.LONGEST, null);
             assertThat(claimed.state()).usingRecursiveComparison().isEqualTo(expected);
         }
     }
