@@ -49,33 +49,12 @@ mkdir -p "$WORK" || exit 1
 if [ -t 1 ]; then GREEN=$(printf '\033[32m') RED=$(printf '\033[31m') BOLD=$(printf '\033[1m') PLAIN=$(printf '\033[0m')
 else GREEN='' RED='' BOLD='' PLAIN=''; fi
 
-# ---- build ----------------------------------------------------------------------------------------------------------
+# ---- Java -----------------------------------------------------------------------------------------------------------
 
 check_java() {
     java=${JAVA_HOME:+$JAVA_HOME/bin/}java
     version=$("$java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p' | sed -n 1p)
     [ "${version:-0}" -ge 17 ] || die "needs a JDK, 17 or later: $java is ${version:+version }${version:-missing} (set JAVA_HOME or PATH)"
-}
-
-# The archive is the last thing a build writes.
-build_needed() {
-    set -- distribution/target/rocketmq-mqtt-*.tar.gz
-    [ -f "$1" ] && [ -d "$DIST" ] || return 0
-    for module in mqtt-common mqtt-embedded mqtt-ds mqtt-cs mqtt-meta mqtt-api mqtt-example distribution; do
-        newer=$(find pom.xml conf "$module" -path '*/target' -prune -o -path '*/src/test' -prune -o -type f -newer "$1" -print)
-        [ -z "$newer" ] || return 0
-    done
-    return 1
-}
-
-build() {
-    command -v mvn >/dev/null || die "needs Maven 3.8.7 or later to build: there is no mvn in PATH"
-    if ! "${java%java}javac" -version >/dev/null 2>&1; then die "needs a JDK to build: $java has no javac beside it"; fi
-    say "building (a few minutes the first time, while Maven fetches what it needs) ..."
-    if ! mvn -B -q -DskipTests -pl distribution -am package >"$WORK/build.log" 2>&1; then
-        cat "$WORK/build.log" >&2
-        die "the build failed: see above, or $WORK/build.log"
-    fi
 }
 
 # ---- gateway --------------------------------------------------------------------------------------------------------
@@ -216,9 +195,9 @@ crossings() {
 # ---- all of it ------------------------------------------------------------------------------------------------------
 
 check_java
-if build_needed; then
+if ./build.sh --needed; then
     stop_earlier
-    build
+    ./build.sh || exit 1
 fi
 start
 say ""

@@ -20,25 +20,8 @@ esac
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
 JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java
 
-build_needed() {
-    set -- "$HERE"/target/mqtt-bench-*.jar
-    [ -f "$1" ] && [ -d "$HERE/target/lib" ] || return 0
-    newer=$(find "$HERE/../mqtt-common/src/test" -type f -newer "$1" -print) # test data of the scenario fuzz
-    [ -z "$newer" ] || return 0
-    for module in mqtt-common mqtt-cs mqtt-ds mqtt-meta mqtt-bench; do
-        newer=$(find "$HERE/../pom.xml" "$HERE/../$module/pom.xml" "$HERE/../$module/src/main" -type f -newer "$1" -print)
-        [ -z "$newer" ] || return 0
-    done
-    return 1
-}
-
-if build_needed; then
-    echo "building ..." >&2
-    (cd "$HERE/.." && mvn -B -q -DskipTests -pl mqtt-bench -am package) >&2 || exit 1
-    touch "$HERE"/target/mqtt-bench-*.jar # Maven does not write a jar that would not change
-fi
-
-CLASS_PATH="$HERE/target/classes:$HERE/target/lib/*"
+BUILT=$("$HERE/../build.sh" bench) || exit 1
+CLASS_PATH="$BUILT/classes:$BUILT/lib/*"
 case $1 in
     micro)
         shift

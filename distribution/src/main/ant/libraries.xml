@@ -5,12 +5,13 @@
   that are not in lib/, and shared.jar, which has no classes: its manifest refers to the jars in other folders.
 -->
 <project name="libraries">
-  <property name="lib" location="target/libraries/lib"/>
+  <property name="libraries" location="target/libraries"/>
+  <property name="lib" location="${libraries}/lib"/>
 
   <!-- RocksDB only for the platforms of the release. The jar for all platforms has 84 MB. -->
   <target name="rocksdb" depends="shared">
-    <fileset id="rocksdb.natives" dir="target/libraries/natives" includes="librocksdbjni*"/>
-    <fail message="target/libraries/natives: RocksDB is missing for one of the four platforms">
+    <fileset id="rocksdb.natives" dir="${libraries}/natives" includes="librocksdbjni*"/>
+    <fail message="${libraries}/natives: RocksDB is missing for one of the four platforms">
       <condition>
         <not><resourcecount refid="rocksdb.natives" count="4"/></not>
       </condition>
@@ -18,9 +19,9 @@
     <pathconvert property="rocksdb.jar">
       <fileset dir="${lib}" includes="rocksdbjni-*.jar"/>
     </pathconvert>
-    <move file="${rocksdb.jar}" tofile="target/libraries/rocksdb-of-this-platform.jar"/>
+    <move file="${rocksdb.jar}" tofile="${libraries}/rocksdb-of-this-platform.jar"/>
     <jar destfile="${lib}/rocksdbjni-${rocksdbjni.version}.jar" modificationtime="${project.build.outputTimestamp}">
-      <zipfileset src="target/libraries/rocksdb-of-this-platform.jar" excludes="librocksdbjni*,META-INF/MANIFEST.MF"/>
+      <zipfileset src="${libraries}/rocksdb-of-this-platform.jar" excludes="librocksdbjni*,META-INF/MANIFEST.MF"/>
       <fileset refid="rocksdb.natives"/>
     </jar>
   </target>
@@ -30,16 +31,16 @@
     <attribute name="module"/>
     <attribute name="to"/>
     <sequential>
-      <copy todir="target/libraries/@{to}" preservelastmodified="true">
-        <fileset dir="../@{module}/target" includes="@{module}-${project.version}.jar"/>
-        <fileset dir="../@{module}/target/lib">
+      <copy todir="${libraries}/@{to}" preservelastmodified="true">
+        <fileset dir="../@{module}/${build.folder}" includes="@{module}-${project.version}.jar"/>
+        <fileset dir="../@{module}/${build.folder}/lib">
           <present present="srconly" targetdir="${lib}"/>
-          <present present="srconly" targetdir="target/libraries/lib-example"/>
+          <present present="srconly" targetdir="${libraries}/lib-example"/>
         </fileset>
       </copy>
       <local name="shared"/>
       <pathconvert property="shared" pathsep=" " dirsep="/">
-        <fileset dir="../@{module}/target/lib">
+        <fileset dir="../@{module}/${build.folder}/lib">
           <not><present present="srconly" targetdir="${lib}"/></not>
         </fileset>
         <chainedmapper>
@@ -52,15 +53,15 @@
       </pathconvert>
       <local name="examples"/>
       <pathconvert property="examples" pathsep=" " dirsep="/">
-        <fileset dir="../@{module}/target/lib">
-          <not><present present="srconly" targetdir="target/libraries/lib-example"/></not>
+        <fileset dir="../@{module}/${build.folder}/lib">
+          <not><present present="srconly" targetdir="${libraries}/lib-example"/></not>
         </fileset>
         <chainedmapper>
           <flattenmapper/>
           <globmapper from="*" to="../lib-example/*"/>
         </chainedmapper>
       </pathconvert>
-      <jar destfile="target/libraries/@{to}/shared.jar" modificationtime="${project.build.outputTimestamp}">
+      <jar destfile="${libraries}/@{to}/shared.jar" modificationtime="${project.build.outputTimestamp}">
         <manifest>
           <attribute name="Class-Path" value="${shared} ${examples}"/>
         </manifest>
@@ -69,12 +70,34 @@
   </macrodef>
 
   <target name="shared">
-    <mkdir dir="target/libraries/lib-example"/>
+    <copy todir="${lib}">
+      <fileset dir="${build.folder}/lib"/>
+    </copy>
+    <mkdir dir="${libraries}/lib-example"/>
     <share module="mqtt-example" to="lib-example"/>
     <share module="mqtt-embedded" to="lib-embedded"/>
     <!-- Sends the log of RocketMQ to Logback. A jar, because class data sharing does not support folders. -->
-    <jar destfile="target/libraries/lib-embedded/rocketmq-log.jar" basedir="src/main/embedded" modificationtime="${project.build.outputTimestamp}"/>
+    <jar destfile="${libraries}/lib-embedded/rocketmq-log.jar" basedir="src/main/embedded" modificationtime="${project.build.outputTimestamp}"/>
   </target>
 
   <target name="libraries" depends="rocksdb"/>
+
+  <!-- Keeps logs/ and data/. -->
+  <target name="clean">
+    <mkdir dir="${libraries}"/>
+    <delete includeemptydirs="true">
+      <fileset dir="${libraries}" includes="bin/**,lib/**,lib-embedded/**,lib-example/**,sbom.json,THIRD-PARTY.txt"/>
+    </delete>
+  </target>
+
+  <!-- The quick build copies straight to the folder that runs, with RocksDB for this platform only. -->
+  <target name="quick" depends="clean,shared">
+    <move file="${lib}/rocksdbjni-${rocksdbjni.version}-${rocksdb.classifier}.jar" tofile="${lib}/rocksdbjni-${rocksdbjni.version}.jar"/>
+    <copy file="${build.folder}/mqtt-distribution-${project.version}.jar" todir="${lib}"/>
+    <copy todir="${libraries}" overwrite="true">
+      <fileset dir="." includes="bin/**"/>
+      <fileset dir=".." includes="conf/**"/>
+    </copy>
+    <chmod dir="${libraries}/bin" includes="*" perm="755"/>
+  </target>
 </project>
