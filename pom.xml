@@ -275,6 +275,7 @@
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
+          <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -287,6 +288,7 @@
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-logback-classic</artifactId></exclusion>
           <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
           <exclusion><groupId>io.github.aliyunmq</groupId><artifactId>rocketmq-shaded-slf4j-api-bridge</artifactId></exclusion>
+          <exclusion><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></exclusion>
         </exclusions>
       </dependency>
       <dependency>
