@@ -28,6 +28,11 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         /** SIGTERM, as for a new version. */
         STOP;
 
+        /** Whether a process disappears for the others without notice. */
+        boolean isLoss() {
+            return this != SLOW && this != STOP;
+        }
+
         boolean hitsProcess() {
             return this == KILL || this == PAUSE || this == STOP;
         }

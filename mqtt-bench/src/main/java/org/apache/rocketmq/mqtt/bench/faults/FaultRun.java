@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.bench.load.Topology.Topic;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connection;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient.Ending;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
@@ -48,6 +49,20 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     private static final int WINDOW = 20;
     private static final int WILL_WATCHERS = 2;
     private static final int PROBE_MILLIS = 200;
+    private static final List<Integer> LEVELS = List.of(0, 1, 2);
+    private static final List<Ending> ENDINGS = List.of(Ending.values());
+
+    /** Of each publisher, at each QoS. */
+    private static final int TOPICS_EACH = 3;
+
+    private static final int BURSTS_PER_SECOND = 2;
+    private static final int BURST = 9;
+
+    /** How often subscribers make sure that the gateway has their acknowledgements. */
+    private static final int PING_MILLIS = 250;
+
+    /** How long a subscriber may not acknowledge before it moves. */
+    private static final int WITHHOLD_MILLIS = 300;
 
     /** One of so many subscribers ends its connections itself. Persistent ones then also change the version of MQTT. */
     private static final int MOVING = 3;
@@ -69,6 +84,8 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     /** Consequences of a fault last up to a lease longer than the fault. */
     final TakeoverChecker takeovers =
             new TakeoverChecker((from, to) -> hadFault(from - LEASE.toNanos(), to), TAKEOVER, LEASE.plus(MARGIN));
+
+    final RedeliveryChecker redeliveries = new RedeliveryChecker(faults);
 
     /** What went wrong with the run itself, which then proves nothing. */
     final Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -111,16 +128,22 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
         int persistent = options.number("subscribers");
         String prefix = Options.newPrefix("faults");
         Topology mixed = Topology.mixed(
-                prefix + "/m", List.of(0, 1, 2), options.number("publishers"), persistent, options.number("clean"));
+                prefix + "/m", LEVELS, options.number("publishers"), TOPICS_EACH, persistent, options.number("clean"));
         this.firstWillFlow = mixed.topics().size();
         this.firstWatcher = mixed.subscribers().size();
         this.topology = withWills(mixed, prefix + "/w", options.number("mortals"));
-        this.recoveries = new RecoveryTimes(
-                IntStream.range(0, persistent).boxed().flatMap(this::paths).toList());
+        this.recoveries = new RecoveryTimes(IntStream.range(0, persistent)
+                .boxed()
+                .flatMap(this::paths)
+                .distinct()
+                .toList());
         this.slackNanos = options.nanos("broker-slack");
         DeliveryChecker checker = new DeliveryChecker(this::mayBeReordered, false);
         this.wills = new WillChecker(checker);
         this.clients = new LoadClients(topology, new LoadClients.Settings(64, false, false), this, checker);
+        for (int flow = 0; flow < firstWillFlow; flow++) {
+            checker.orderAcrossTopics(flow, topology.topics().get(flow).publisher());
+        }
         clients.observe(this);
         this.groups = new SharedGroups(this, options, seed);
     }
@@ -179,10 +202,32 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
             later(5_000, () -> move(client));
         }
         later(0, () -> probe(0));
+        later(0, this::ping);
     }
 
+    /** Bursts of one publisher and QoS after another, until the pacer is closed. */
+    Pacer bursts() {
+        return new Pacer(
+                BURSTS_PER_SECOND,
+                (index, due) -> clients.sendBurst((int) (index * TOPICS_EACH % firstWillFlow), TOPICS_EACH, BURST));
+    }
+
+    private void ping() {
+        subscribers.subList(0, firstWatcher).forEach(MqttClient::ping);
+        later(PING_MILLIS, this::ping);
+    }
+
+    /** Ends a connection at any moment, or with acknowledgements that have just arrived, or with some missing. */
     private void move(MqttClient client) {
-        client.move(between(0, 1) == 0);
+        Ending ending = ENDINGS.get(between(0, ENDINGS.size() - 1));
+        switch (between(0, 2)) {
+            case 0 -> client.move(ending == Ending.DISCONNECT);
+            case 1 -> client.moveAfterPing(ending);
+            default -> {
+                client.withholdAcknowledgements();
+                later(WITHHOLD_MILLIS, () -> client.moveAfterPing(ending));
+            }
+        }
         later(between(5_000, 12_000), () -> move(client));
     }
 
@@ -270,8 +315,12 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
         long now = System.nanoTime();
         if (event.equals("connected")) {
             connectedNanos.put(client, now);
-        } else if (event.equals("disconnected") && isWatcher(client)) {
-            stays.add(new WillChecker.Stay(gateway, connectedNanos.getOrDefault(client, now), now));
+            redeliveries.connected(client, gateway, connect != null && connect.clean());
+        } else if (event.equals("disconnected")) {
+            redeliveries.disconnected(client);
+            if (isWatcher(client)) {
+                stays.add(new WillChecker.Stay(gateway, connectedNanos.getOrDefault(client, now), now));
+            }
         }
     }
 
@@ -285,10 +334,30 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
         if (logMessages || will) {
             log.event(event, "client", client, "flow", stamp.flow(), "sequence", stamp.sequence());
         }
-        if (event.equals("delivered") && will) {
+        Topic topic = topology.topics().get(stamp.flow());
+        if (event.equals("published") && topic.qos() == 1) {
+            redeliveries.published("p" + topic.publisher(), stamp);
+        } else if (event.equals("acknowledged") && topic.qos() == 1) {
+            redeliveries.stored(client, stamp, System.nanoTime());
+        } else if (event.equals("delivered") && will) {
             wills.arrived(stamp, System.nanoTime());
         } else if (event.equals("delivered")) {
             recoveries.arrived(path(stamp.flow(), client), stamp.dueNanos(), System.nanoTime());
         }
+    }
+
+    @Override
+    public void arrivedAtQos1(String client, Stamp stamp, int packetId, boolean dup) {
+        redeliveries.arrived(client, stamp, packetId, dup, System.nanoTime());
+    }
+
+    @Override
+    public void completed(String client, int packetId) {
+        redeliveries.acknowledged(client, packetId, System.nanoTime());
+    }
+
+    @Override
+    public void answered(String client, long askedNanos) {
+        redeliveries.answered(client, askedNanos);
     }
 }

@@ -79,6 +79,7 @@ public final class FaultTest implements Scenario {
         FaultInjector injector = new FaultInjector(cluster, run);
         long warm;
         try (Pacer load = new Pacer(options.number("rate"), run.clients::send);
+                Pacer bursts = run.bursts();
                 Pacer toGroups = run.groups.load()) {
             Pacer.sleep(options.number("warmup"));
             warm = System.nanoTime();
@@ -101,6 +102,7 @@ public final class FaultTest implements Scenario {
         run.wills.describe(
                 new WillChecker.Circumstances(run.faults, run.stays, options.number("gateways"), times), report);
         run.clients.describeAfterFaults(report);
+        run.redeliveries.describe(report);
         run.groups.describe(report);
         run.takeovers.faults().forEach(report::fault);
         run.violations.forEach(report::fault);
@@ -116,6 +118,10 @@ public final class FaultTest implements Scenario {
         for (DeliveryChecker.Violation violation : checker.violations()) {
             long published = run.log.millis(violation.publishedNanos());
             run.log.event("violation", "what", violation.toString(), "published_ms", published);
+        }
+        for (RedeliveryChecker.Violation one : run.redeliveries.violations()) {
+            long sent = run.log.millis(one.sinceNanos());
+            run.log.event("violation", "what", one.toString(), "since_ms", sent);
         }
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));

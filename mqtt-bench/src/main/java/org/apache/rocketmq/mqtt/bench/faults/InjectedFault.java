@@ -36,6 +36,19 @@ final class InjectedFault {
         return Pattern.compile("gateway-" + gateway + "\\b").matcher(target).find();
     }
 
+    /** Whether this gateway crashed, or the others had to take it for dead. */
+    boolean lost(int gateway) {
+        return fault.kind().isLoss()
+                && involves(gateway)
+                && !target.startsWith(Layout.CLIENTS)
+                && !fault.family().equals("names");
+    }
+
+    /** Whether the metadata had no leader for some time. */
+    boolean lostLeader() {
+        return fault.kind().isLoss() && fault.target().startsWith("meta-leader");
+    }
+
     boolean killed(int gateway) {
         return fault.kind() == Fault.Kind.KILL && target.equals("gateway-" + gateway);
     }

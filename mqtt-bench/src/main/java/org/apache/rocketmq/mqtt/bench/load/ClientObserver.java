@@ -19,4 +19,13 @@ public interface ClientObserver {
 
     /** @param event published (without the client), acknowledged, or delivered to this client for the first time */
     default void message(String client, String event, Stamp stamp) {}
+
+    /** A message of QoS 1 has arrived, for the first time or again. */
+    default void arrivedAtQos1(String client, Stamp stamp, int packetId, boolean dup) {}
+
+    /** The client writes PUBACK or PUBCOMP. */
+    default void completed(String client, int packetId) {}
+
+    /** PINGRESP has arrived for a PINGREQ that was written then, by {@link System#nanoTime()}. */
+    default void answered(String client, long askedNanos) {}
 }

@@ -24,7 +24,7 @@ public final class DeliveryChecker {
 
     /** Of the report, in this order. */
     private static final String COLUMNS = "published acknowledged due delivered missing duplicated with_dup_flag "
-            + "out_of_order reordered wrong_qos forbidden never_published";
+            + "out_of_order across_topics reordered wrong_qos forbidden never_published";
 
     /** One message that broke a promise on its way to one receiver. */
     public record Violation(String what, String receiver, int flow, int sequence, long publishedNanos) {}
@@ -41,6 +41,10 @@ public final class DeliveryChecker {
         final BitSet acknowledged = new BitSet();
         final BitSet forbidden = new BitSet();
         long[] publishedNanos = new long[4];
+
+        /** The publisher that keeps its order across this topic and its others, or -1. */
+        int publisher = -1;
+
         int sent;
         int withdrawn;
 
@@ -86,6 +90,11 @@ public final class DeliveryChecker {
         return flows.size() - 1;
     }
 
+    /** The messages of all flows of this publisher must arrive in the order of their times, at each QoS. */
+    public synchronized void orderAcrossTopics(int flow, int publisher) {
+        flows.get(flow).publisher = publisher;
+    }
+
     /** @return the sequence number of the next message, which now counts as published */
     public synchronized int next(int flow, long nowNanos) {
         Flow one = flows.get(flow);
@@ -129,6 +138,9 @@ public final class DeliveryChecker {
         private final String name;
         private final boolean clean;
         private final Map<Integer, Path> paths = new HashMap<>();
+
+        /** When the latest message was published that has arrived. */
+        private final Map<Origin, Long> latestNanos = new HashMap<>();
 
         private Receiver(String name, boolean clean) {
             this.name = name;
@@ -190,13 +202,16 @@ public final class DeliveryChecker {
         }
     }
 
+    /** The messages of one publisher that have an order across topics. */
+    private record Origin(int publisher, int publishQos, int deliveredQos) {}
+
     private boolean mustArriveOnce(Kind kind) {
         return kind.qos() == 2 || (kind.qos() == 0 && onceAtQos0);
     }
 
     /** One flow as one receiver sees it. */
     private final class Path {
-        final String receiver;
+        final Receiver receiver;
         final Flow flow;
         final Kind kind;
         final BitSet seen = new BitSet();
@@ -211,7 +226,7 @@ public final class DeliveryChecker {
         BitSet dueAtEnd;
 
         Path(Receiver receiver, Flow flow, int subscribeQos) {
-            this.receiver = receiver.name;
+            this.receiver = receiver;
             this.flow = flow;
             this.kind = new Kind(flow.qos, subscribeQos, receiver.clean);
         }
@@ -241,6 +256,7 @@ public final class DeliveryChecker {
             seen.set(number);
             if (number > highest) {
                 highest = number;
+                checkOrderAcrossTopics(number);
             } else if (mayBeReordered(number, highest)) {
                 count("reordered");
             } else {
@@ -248,6 +264,24 @@ public final class DeliveryChecker {
                 violated("out of order", number);
             }
             return true;
+        }
+
+        private void checkOrderAcrossTopics(int sequence) {
+            if (flow.publisher < 0) {
+                return;
+            }
+            long published = flow.publishedNanos[sequence];
+            long latest = receiver.latestNanos.merge(
+                    new Origin(flow.publisher, flow.qos, kind.qos()), published, (a, b) -> a - b > 0 ? a : b);
+            if (latest == published) {
+                return;
+            }
+            if (reordering.mayHappen(flow.qos, published, latest)) {
+                count("reordered");
+            } else {
+                count("across_topics");
+                violated("out of order across topics", sequence);
+            }
         }
 
         private void count(String column) {
@@ -261,7 +295,7 @@ public final class DeliveryChecker {
         }
 
         Violation violation(String what, int sequence) {
-            return new Violation(what, receiver, flow.number, sequence, flow.publishedNanos[sequence]);
+            return new Violation(what, receiver.name, flow.number, sequence, flow.publishedNanos[sequence]);
         }
 
         private boolean mayBeReordered(int sequence, int later) {
@@ -366,6 +400,7 @@ public final class DeliveryChecker {
                 promises.put("duplicated", "messages delivered twice");
             }
             promises.put("out_of_order", "messages delivered after a later one of their topic");
+            promises.put("across_topics", "messages delivered after a later one of their publisher to another topic");
             promises.put("wrong_qos", "messages delivered at a wrong QoS");
             promises.put("forbidden", "wills of clients that sent DISCONNECT or are connected");
             promises.put("never_published", "messages delivered that were never published");

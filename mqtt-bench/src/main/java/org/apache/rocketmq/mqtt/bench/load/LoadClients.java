@@ -152,6 +152,14 @@ public final class LoadClients implements AutoCloseable {
         publishers.get(topology.topics().get(flow).publisher()).client.publish(() -> next(flow, dueNanos), 1);
     }
 
+    /** One publisher sends messages back to back, to some of its topics in turn, as far as it has room in flight. */
+    public void sendBurst(int firstFlow, int flows, int messages) {
+        AtomicLong sent = new AtomicLong();
+        Supplier<@Nullable Publish> source =
+                () -> next(firstFlow + (int) (sent.getAndIncrement() % flows), System.nanoTime());
+        publishers.get(topology.topics().get(firstFlow).publisher()).client.publish(source, messages);
+    }
+
     /** The next message of a flow, which counts as published. */
     public Publish next(int flow, long dueNanos) {
         Topology.Topic topic = topology.topics().get(flow);
@@ -381,12 +389,25 @@ public final class LoadClients implements AutoCloseable {
             if (retained != settings.retain()) {
                 violated("a wrong RETAIN flag [MQTT-3.3.1-8, MQTT-3.3.1-9]");
             }
+            if (qos == 1) {
+                observer.arrivedAtQos1(name, stamp, packetId, dup);
+            }
             if (receiving.arrived(stamp.flow(), stamp.sequence(), qos, dup)) {
                 timings.record(stamp.dueNanos(), Phase::endToEnd);
                 observer.message(name, "delivered", stamp);
             } else if (settings.retain()) {
                 violated("a repeated or unknown retained message");
             }
+        }
+
+        @Override
+        public void completed(int packetId) {
+            observer.completed(name, packetId);
+        }
+
+        @Override
+        public void answered(long askedNanos) {
+            observer.answered(name, askedNanos);
         }
 
         @Override

@@ -68,10 +68,18 @@ public record Topology(List<Topic> topics, List<Subscriber> subscribers) {
      * wildcards. No session has two filters that match one topic. A single persistent subscriber gets all topics.
      */
     public static Topology mixed(String prefix, List<Integer> levels, int publishers, int persistent, int clean) {
+        return mixed(prefix, levels, publishers, 1, persistent, clean);
+    }
+
+    /** The same with several topics for each publisher and QoS. Their flows follow each other. */
+    public static Topology mixed(
+            String prefix, List<Integer> levels, int publishers, int topicsEach, int persistent, int clean) {
         List<Topic> topics = new ArrayList<>();
         for (int i = 0; i < publishers; i++) {
             for (int qos : levels) {
-                topics.add(new Topic(prefix + "/q" + qos + "/p" + i, i, qos));
+                for (int topic = 0; topic < topicsEach; topic++) {
+                    topics.add(new Topic(prefix + "/q" + qos + "/p" + i + "-" + topic, i, qos));
+                }
             }
         }
         List<Subscriber> subscribers = new ArrayList<>();

@@ -67,6 +67,9 @@ public final class Connection extends ByteToMessageDecoder {
     private boolean over;
     private boolean flushDue;
 
+    /** No PINGRESP has arrived since the last PINGREQ for the keep alive. */
+    private boolean silent;
+
     private Connection(MqttServers servers, Connect connect, Listener events) {
         this.servers = servers;
         this.connect = connect;
@@ -143,6 +146,15 @@ public final class Connection extends ByteToMessageDecoder {
         run(this::close);
     }
 
+    /** Ends the connection for the client, as after a change of its network. The server sees it open and silent. */
+    void abandon() {
+        run(ctx -> {
+            closing = true;
+            reason = "the client left the connection open";
+            end();
+        });
+    }
+
     private void close(ChannelHandlerContext ctx) {
         closing = true;
         if (accepted) {
@@ -193,7 +205,11 @@ public final class Connection extends ByteToMessageDecoder {
     }
 
     private void packet(ChannelHandlerContext ctx, int type, int flags, ByteBuf body) {
+        if (over) {
+            return;
+        }
         if (type == Frames.PINGRESP) {
+            silent = false;
             Long asked = pings.poll();
             if (asked != null) {
                 events.answered(asked);
@@ -226,15 +242,16 @@ public final class Connection extends ByteToMessageDecoder {
         }
     }
 
-    /** Closes the connection when the server has not answered the previous PINGREQ. */
+    /** Closes the connection when the server has answered no PINGREQ for a whole period. */
     private void keepAlive(ChannelHandlerContext ctx, int seconds) {
         long period = TimeUnit.SECONDS.toMillis(seconds) * 3 / 4;
         if (period > 0) {
             Runnable next = () -> {
-                if (pings.isEmpty()) {
-                    ping();
-                } else {
+                if (silent) {
                     close(ctx);
+                } else {
+                    silent = true;
+                    ping();
                 }
             };
             var timer = ctx.executor().scheduleAtFixedRate(next, period, period, TimeUnit.MILLISECONDS);

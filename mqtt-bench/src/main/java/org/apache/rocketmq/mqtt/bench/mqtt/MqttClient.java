@@ -14,6 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class MqttClient implements SessionClient, Connection.Listener {
     private static final int RETRY_MILLIS = 100;
 
+    /** How a client ends a connection. */
+    public enum Ending {
+        DISCONNECT,
+        CLOSE,
+        /** It stays open, so that the next connection takes the session over. */
+        ABANDON
+    }
+
     private final MqttServers servers;
     private final int index;
     private final EventLoop loop;
@@ -27,6 +35,12 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     private boolean accepted;
     private boolean publishing;
     private @Nullable Connection connection;
+
+    // valid for connection
+    private boolean withholding;
+    private @Nullable Ending afterAnswer;
+    private long afterAnswerNanos;
+
     private CompletableFuture<Void> left = new CompletableFuture<>();
 
     /**
@@ -60,6 +74,9 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     }
 
     private void handle(Runnable acknowledgement) {
+        if (withholding) {
+            return;
+        }
         if (handlingMillis == 0) {
             acknowledgement.run();
             return;
@@ -141,6 +158,44 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         });
     }
 
+    /** Sends PINGREQ if there is a connection. The answer shows that the server has read all earlier packets. */
+    public void ping() {
+        loop.execute(() -> {
+            if (connection != null) {
+                connection.ping();
+            }
+        });
+    }
+
+    /** Sends no PUBACK or PUBREC until the current connection ends. */
+    public void withholdAcknowledgements() {
+        loop.execute(() -> withholding = accepted);
+    }
+
+    /** Ends the current connection as soon as the server has read all that was written before, and makes another. */
+    public void moveAfterPing(Ending ending) {
+        loop.execute(() -> {
+            if (accepted && connection != null) {
+                afterAnswer = ending;
+                afterAnswerNanos = System.nanoTime();
+                connection.ping();
+            }
+        });
+    }
+
+    @Override
+    public void answered(long asked) {
+        events.answered(asked);
+        if (afterAnswer != null && connection != null && asked - afterAnswerNanos >= 0) {
+            if (afterAnswer == Ending.ABANDON) {
+                connection.abandon();
+            } else {
+                end(connection, afterAnswer == Ending.DISCONNECT);
+            }
+            afterAnswer = null;
+        }
+    }
+
     private static void end(Connection ending, boolean withDisconnect) {
         if (withDisconnect) {
             ending.disconnect(0);
@@ -180,6 +235,8 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     @Override
     public void ended(boolean byServer, String reason) {
         connection = null;
+        withholding = false;
+        afterAnswer = null;
         if (accepted) {
             accepted = false;
             events.disconnected(reason);

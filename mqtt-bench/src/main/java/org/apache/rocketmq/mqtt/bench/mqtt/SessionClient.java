@@ -41,6 +41,9 @@ public interface SessionClient {
         /** The client sends PUBACK for a message, or PUBCOMP for the first time. */
         default void completed(int packetId) {}
 
+        /** PINGRESP has arrived for a PINGREQ that was written then, by {@link System#nanoTime()}. */
+        default void answered(long askedNanos) {}
+
         /** The server broke the protocol. */
         void violated(String how);
     }

@@ -57,6 +57,57 @@ class DeliveryCheckerTest {
         assertThat(strict.unacknowledged()).isZero();
     }
 
+    /** Two topics get a message each, at times 10 and 11. The later one arrives first. */
+    private static void swap(DeliveryChecker checker, int laterPublisher, int laterQos, int laterSubscribeQos) {
+        int earlier = publish(checker, 1, 10);
+        int later = publish(checker, laterQos, 11);
+        checker.orderAcrossTopics(earlier, 0);
+        checker.orderAcrossTopics(later, laterPublisher);
+        Receiver receiver = persistent(checker, earlier, 1);
+        receiver.allow(later, laterSubscribeQos);
+        receiver.expect(later, true);
+        arrive(receiver, later, Math.min(laterQos, laterSubscribeQos), 0);
+        arrive(receiver, earlier, 1, 0);
+    }
+
+    @Test
+    void reportsAMessageBehindALaterOneOfItsPublisher() {
+        swap(strict, 0, 1, 1);
+        assertThat(strict.faults())
+                .containsExactly(
+                        "1 messages delivered after a later one of their publisher to another topic (QoS 1 to 1)");
+        assertThat(strict.violations()).extracting(Violation::what).containsExactly("out of order across topics");
+    }
+
+    @Test
+    void otherPublishersAndQosLevelsHaveNoCommonOrder() {
+        swap(strict, 1, 1, 1);
+        swap(strict, 0, 2, 1);
+        swap(strict, 0, 1, 0);
+        assertThat(strict.faults()).isEmpty();
+    }
+
+    @Test
+    void aFailedBrokerMayChangeTheOrderAcrossTopics() {
+        swap(lenient, 0, 1, 1);
+        assertThat(lenient.faults()).isEmpty();
+    }
+
+    @Test
+    void aRepeatedMessageDoesNotChangeTheOrderAcrossTopics() {
+        int odd = publish(strict, 1, 1, 3);
+        int even = publish(strict, 1, 2);
+        strict.orderAcrossTopics(odd, 0);
+        strict.orderAcrossTopics(even, 0);
+        Receiver receiver = persistent(strict, odd, 1);
+        receiver.allow(even, 1);
+        receiver.expect(even, true);
+        arrive(receiver, odd, 1, 0);
+        arrive(receiver, even, 1, 0);
+        arrive(receiver, odd, 1, 0, 1);
+        assertThat(strict.faults()).isEmpty();
+    }
+
     @Test
     void reportsALostMessage() {
         int flow = publish(strict, 1, 1, 2, 3);
