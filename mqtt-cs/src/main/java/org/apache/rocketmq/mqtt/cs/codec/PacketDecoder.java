@@ -6,8 +6,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownException;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -74,12 +76,19 @@ public final class PacketDecoder extends ChannelInboundHandlerAdapter implements
     /** Still handles the packets received before the connection broke. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
-        if (fault instanceof IOException) {
+        if (isFailedWrite(fault)) { // the socket may still have packets, and a read finds their end
+            LOG.debug("remote={} write failed: {}", channel.remoteAddress(), fault.toString());
+        } else if (fault instanceof IOException) {
             LOG.debug("remote={} connection broken: {}", channel.remoteAddress(), fault.toString());
             endInput(ctx);
         } else {
             ctx.fireExceptionCaught(fault);
         }
+    }
+
+    private boolean isFailedWrite(Throwable fault) {
+        return fault instanceof ChannelOutputShutdownException
+                || (fault instanceof ClosedChannelException && channel.isActive());
     }
 
     private void endInput(ChannelHandlerContext ctx) {

@@ -59,6 +59,15 @@ final class AckQueue {
     }
 
     boolean contains(int packetId) {
-        return pending.stream().anyMatch(ack -> ack.packetId == packetId);
+        for (PendingAck ack : pending) {
+            if (ack.packetId == packetId) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isEmpty() {
+        return pending.isEmpty();
     }
 }

@@ -29,17 +29,19 @@ final class DisconnectFlow {
         this.session = session;
     }
 
-    /** @return why the session ends; null if the packet was not valid and the session has ended */
+    /** @return null if the packet is valid */
     @Nullable
-    DisconnectReason onDisconnect(Disconnect packet) {
+    Fault check(Disconnect packet) {
         Long expirySeconds = packet.expirySeconds();
         boolean expiredAtOnce = session.client.requested().number(Property.SESSION_EXPIRY, 0) == 0;
-        if (expirySeconds != null && expirySeconds != 0 && expiredAtOnce) {
-            session.reject(
-                    new Fault(Fault.Kind.PROTOCOL, "DISCONNECT changes a session expiry of 0 (expected: no change)"));
-            return null;
-        }
-        newExpirySeconds = expirySeconds;
+        return expirySeconds != null && expirySeconds != 0 && expiredAtOnce
+                ? new Fault(Fault.Kind.PROTOCOL, "DISCONNECT changes a session expiry of 0 (expected: no change)")
+                : null;
+    }
+
+    /** @return why the session ends */
+    DisconnectReason onDisconnect(Disconnect packet) {
+        newExpirySeconds = packet.expirySeconds();
         return packet.reasonCode() == ReasonCode.SUCCESS
                 ? DisconnectReason.DISCONNECT
                 : DisconnectReason.DISCONNECT_WITH_WILL;

@@ -59,6 +59,14 @@ public enum DisconnectReason {
         return this == TAKEN_OVER || this == SESSION_CHANGED || this == LEASE_LOST;
     }
 
+    /** Whether packets that were read and still wait take effect. They do not behind a packet that is refused. */
+    boolean keepsEarlierPackets() {
+        return switch (this) {
+            case PROTOCOL_ERROR, NOT_AUTHORIZED, OVER_LIMIT, SESSION_CHANGED, INTERNAL_ERROR -> false;
+            default -> true;
+        };
+    }
+
     boolean discardsWill() {
         return this == DISCONNECT || this == DISMISSED_WITHOUT_WILL;
     }

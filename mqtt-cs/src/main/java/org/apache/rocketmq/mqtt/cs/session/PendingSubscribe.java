@@ -28,7 +28,8 @@ final class PendingSubscribe {
     @Nullable
     Future<?> timeout;
 
-    boolean answered;
+    /** Whether only the SUBACKs of earlier packets are missing. */
+    boolean isReady;
 
     /** One topic filter of the packet. */
     static final class Request {

@@ -47,7 +47,6 @@ final class PublishFlow {
 
     private final SessionHandler session;
     private final Origin.Published origin;
-    private final PublishPermit permit;
     private final PublishStore store;
     private final Permissions permissions;
     private final Tracer tracer;
@@ -59,7 +58,10 @@ final class PublishFlow {
     private final Map<Integer, String> earlierUnreleased = new HashMap<>(0);
 
     private final PublishHistory history = new PublishHistory();
+    private PublishPermit permit;
     private long keys;
+    /** Messages that the store has not finished. */
+    private int storing;
     /** Null until the client publishes. */
     @Nullable
     PublishRate rate;
@@ -78,6 +80,23 @@ final class PublishFlow {
     /** @param received QoS 2 messages that earlier connections received and the client has not released */
     void resume(Map<Integer, String> received) {
         earlierUnreleased.putAll(received);
+    }
+
+    boolean isStoring() {
+        return storing > 0;
+    }
+
+    boolean awaitsPubRec(int packetId) {
+        return pubRecs.contains(packetId);
+    }
+
+    boolean awaitsAnyPubRec() {
+        return !pubRecs.isEmpty();
+    }
+
+    /** The client has ended a clean session, so its next connection must not withdraw the messages that follow. */
+    void willNotBeSentAgain() {
+        permit = new PublishPermit();
     }
 
     void onPublish(Publish publish) {
@@ -188,6 +207,13 @@ final class PublishFlow {
         forget(packetId, () -> session.send(answer));
     }
 
+    /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */
+    void onPubRelAtEnd(int packetId) {
+        if (!awaitsPubRec(packetId)) {
+            onPubRel(packetId);
+        }
+    }
+
     /**
      * Frees the packet id of a message of QoS 2. A persistent session records that before the callback, which answers the
      * client, because the client may use the id for another message on its next connection.
@@ -212,29 +238,41 @@ final class PublishFlow {
         Message message = publish.message(session.client.id());
         int size = message.weight();
         session.requests.add(size);
+        storing++;
         session.call(
                 () -> ack == null ? append.apply(message) : endPermitOnFailure(message, append.apply(message)),
                 stored -> {
                     if (ack != null) {
                         ack.stored();
                     }
-                    session.requests.answered(size);
+                    finished(size);
                 },
                 fault -> {
-                    session.requests.answered(size);
-                    if (GatewayException.of(fault).category() == Category.UNWANTED) {
-                        return; // the connection is closing, and the client will send the message again
-                    }
-                    session.node.meters().notStored(message, fault);
-                    traceFailure(message, fault);
-                    if (ack != null && canSayRefused(message, fault)) {
-                        refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED);
-                    } else if (ack != null) {
-                        // the client sends the message again on its next connection [MQTT-4.8.0-2]
-                        session.close(
-                                DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
+                    try {
+                        notStored(publish, message, ack, fault);
+                    } finally {
+                        finished(size);
                     }
                 });
+    }
+
+    private void finished(int size) {
+        storing--;
+        session.requests.answered(size);
+        session.order.proceed();
+    }
+
+    private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
+        if (GatewayException.of(fault).category() == Category.UNWANTED) {
+            return; // the connection is closing, and the client will send the message again
+        }
+        session.node.meters().notStored(message, fault);
+        traceFailure(message, fault);
+        if (ack != null && canSayRefused(message, fault)) {
+            refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED);
+        } else if (ack != null) { // the client sends the message again on its next connection [MQTT-4.8.0-2]
+            session.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
+        }
     }
 
     private void traceFailure(Message message, Throwable fault) {
@@ -268,10 +306,11 @@ final class PublishFlow {
     }
 
     /** The client will send the message again. Later messages must not be stored before it [MQTT-4.6.0-5]. */
-    private CompletionStage<Void> endPermitOnFailure(Message message, CompletionStage<Void> storing) {
-        return storing.whenComplete((stored, fault) -> {
+    private CompletionStage<Void> endPermitOnFailure(Message message, CompletionStage<Void> appended) {
+        PublishPermit present = permit;
+        return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
-                permit.end();
+                present.end();
             }
         });
     }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -67,6 +69,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     final PublishFlow publishes;
     private final @Nullable PublishRateLimiter rateLimiter;
     final SubscribeFlow subscriptions;
+    final PacketOrder order;
     private final AckFlow acks;
     private final DisconnectFlow disconnects;
     /** Null until the client sends its first AUTH. */
@@ -80,6 +83,11 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
     private @Nullable DisconnectReason closing;
 
+    /** What the client's DISCONNECT says, from when it is read; it may still wait behind other packets. */
+    private @Nullable DisconnectReason leaving;
+
+    private boolean disconnectWaits;
+    private boolean inputEnded;
     private boolean ended;
 
     public SessionHandler(
@@ -122,6 +130,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         this.publishes = new PublishFlow(this, claim, ownership.permit());
         this.rateLimiter = PublishRateLimiter.of(this);
         this.subscriptions = new SubscribeFlow(this);
+        this.order = new PacketOrder(this, this::apply);
         this.acks = new AckFlow(this);
         this.disconnects = new DisconnectFlow(this);
         this.keepAlive = client.keepAliveSeconds() == 0 ? null : new KeepAlive(this, client.keepAliveSeconds());
@@ -134,6 +143,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
      */
     public void start(Owned owned, PacketProperties answer) {
         node.meters().connections.up();
+        channel.config().setAutoClose(false); // after a failed write, the socket may still have packets to read
         new SessionStart(this, answer).start(owned);
     }
 
@@ -179,52 +189,89 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         if (keepAlive != null) {
             keepAlive.received();
         }
-        if (message instanceof Fault fault) {
-            reject(fault);
+        if (message instanceof Packet packet) {
+            handle(packet);
         } else {
-            handle((Packet) message);
+            order.add(message);
         }
     }
 
     private void handle(Packet packet) {
         switch (packet.type()) {
             case PUBLISH -> {
-                Packet.Publish publish = (Packet.Publish) packet;
                 if (rateLimiter != null) {
-                    rateLimiter.published(publish);
+                    rateLimiter.published((Packet.Publish) packet);
                 }
                 loop.throttle().published(inbound);
-                publishes.onPublish(publish);
+                order.add(packet);
             }
-            case PUBREL -> publishes.onPubRel(((Packet.Ack) packet).packetId());
+            case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
             case PUBACK -> acks.onPubAck(((Packet.Ack) packet).packetId());
             case PUBREC -> acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBCOMP -> acks.onPubComp(((Packet.Ack) packet).packetId());
-            case SUBSCRIBE -> subscriptions.onSubscribe((Packet.Subscribe) packet);
-            case UNSUBSCRIBE -> new UnsubscribeFlow(this).onUnsubscribe((Packet.Unsubscribe) packet);
-            case PINGREQ -> send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
             case DISCONNECT -> onDisconnect((Packet.Disconnect) packet);
-            case AUTH -> {
-                if (reauthentication == null) {
-                    reauthentication = new Reauthentication(this);
-                }
-                reauthentication.onAuth((Packet.Auth) packet);
-            }
-            case CONNECT -> reject(new Fault(Fault.Kind.SECOND_CONNECT, "[MQTT-3.1.0-2]"));
+            case CONNECT -> endInput(new Fault(Fault.Kind.SECOND_CONNECT, "[MQTT-3.1.0-2]"));
             case CONNACK, SUBACK, UNSUBACK, PINGRESP, RESERVED_0 ->
                 throw new IllegalStateException("the decoder accepted " + packet.type());
         }
     }
 
+    /** Lets an input of the {@link PacketOrder} take effect. */
+    private void apply(Object input) {
+        if (input instanceof Packet.Publish publish) {
+            publishes.onPublish(publish);
+        } else if (input instanceof Packet.Ack pubRel) {
+            publishes.onPubRel(pubRel.packetId());
+        } else if (input instanceof Packet.Subscribe subscribe) {
+            subscriptions.onSubscribe(subscribe);
+        } else if (input instanceof Packet.Unsubscribe unsubscribe) {
+            new UnsubscribeFlow(this).onUnsubscribe(unsubscribe);
+        } else if (input instanceof Packet.PingReq) {
+            send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
+        } else if (input instanceof Packet.Auth auth) {
+            if (reauthentication == null) {
+                reauthentication = new Reauthentication(this);
+            }
+            reauthentication.onAuth(auth);
+        } else if (input instanceof Fault fault) {
+            reject(fault);
+        } else if (input == DisconnectReason.DISCONNECT && mayCloseAtOnce()) {
+            close(DisconnectReason.DISCONNECT, "");
+        } else {
+            closeWhenIdle((DisconnectReason) input); // a will follows the messages
+        }
+    }
+
+    /**
+     * Whether a DISCONNECT need not wait for the store. A will is discarded at once [MQTT-3.14.4-3], before the client
+     * can connect again, unless the end of a persistent session would withdraw messages of QoS 2.
+     */
+    private boolean mayCloseAtOnce() {
+        return writer == null || (ownership.hasWill() && !publishes.awaitsAnyPubRec());
+    }
+
     private void onDisconnect(Packet.Disconnect packet) {
-        DisconnectReason reason = disconnects.onDisconnect(packet);
-        if (reason == null) {
+        Fault fault = disconnects.check(packet);
+        if (fault != null) {
+            endInput(fault);
             return;
         }
-        if (writer == null || ownership.hasWill()) {
-            close(reason, ""); // handles the will at once [MQTT-3.14.4-3]
+        DisconnectReason reason = disconnects.onDisconnect(packet);
+        leaving = reason;
+        boolean discardsWill = reason.discardsWill() && ownership.hasWill();
+        if (discardsWill && writer == null) {
+            close(reason, ""); // the subscriptions end anyway, so no packet has to wait for them
         } else {
-            closeWhenIdle(reason);
+            endInput(reason);
+            disconnectWaits = discardsWill;
+        }
+    }
+
+    /** Reads no further packets. The end is a {@link Fault} or a {@link DisconnectReason}. */
+    private void endInput(Object end) {
+        if (!inputEnded) {
+            stopReading();
+            order.add(end);
         }
     }
 
@@ -257,6 +304,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             loop.flushes().add(this);
         }
         if (!channel.isWritable()
+                && channel.unsafe().outboundBuffer() != null // null after a failed write
                 && channel.bytesBeforeWritable() > 2L * node.settings().writeBufferHigh()) {
             inbound.hold(HoldReason.UNREAD); // deliveries have stopped before, so these are answers
         }
@@ -301,16 +349,21 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     private void closeWhenIdle(DisconnectReason reason) {
         if (closing == null && !ended) {
             closing = reason;
-            inbound.hold(HoldReason.CLOSING);
-            if (keepAlive != null) {
-                keepAlive.stop();
-            }
+            stopReading();
             ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
             if (out != null) {
                 out.setUserDefinedWritability(1, false); // stops deliveries, but not answers
             }
         }
         closeIfIdle();
+    }
+
+    private void stopReading() {
+        inputEnded = true;
+        inbound.hold(HoldReason.CLOSING);
+        if (keepAlive != null) {
+            keepAlive.stop();
+        }
     }
 
     private void closeIfIdle() {
@@ -328,7 +381,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         } else if (event instanceof ConnectionEvent lost) {
             close(lost.reason, "");
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
-            closeWhenIdle(DisconnectReason.CONNECTION_LOST);
+            endInput(DisconnectReason.CONNECTION_LOST);
+        } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
+            inbound.release(HoldReason.UNREAD);
         } else if (event instanceof Fault fault) { // from TLS or WebSocket
             reject(fault);
         } else {
@@ -357,11 +412,44 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Ends the session: releases all resources, publishes the will if necessary, and closes the connection. */
-    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
-    void close(DisconnectReason reason, String detail) {
+    void close(DisconnectReason cause, String detail) {
         assert loop.executor().inEventLoop();
-        if (ended) {
-            return;
+        List<Object> waiting = order.stop();
+        if (!ended && cause.keepsEarlierPackets()) {
+            applyAtEnd(waiting, cause);
+        }
+        if (!ended) { // one of those packets may have ended it
+            end(cause, leaving != null && cause.keepsEarlierPackets() ? leaving : cause, detail);
+        }
+    }
+
+    /** The session cannot wait any longer. What outlasts the connection takes effect without the answers. */
+    private void applyAtEnd(List<Object> waiting, DisconnectReason cause) {
+        boolean hasLeft = leaving != null || cause == DisconnectReason.CONNECTION_LOST;
+        if (leaving != null && writer == null) {
+            publishes.willNotBeSentAgain();
+        }
+        for (Object input : waiting) {
+            if (ended) {
+                return;
+            } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
+                publishes.onPublish(publish); // a client that is still there sends the others again
+            } else if (input instanceof Packet.Ack pubRel && hasLeft) {
+                publishes.onPubRelAtEnd(pubRel.packetId());
+            } else if (input instanceof Packet.Subscribe subscribe && writer != null) {
+                subscriptions.onSubscribeAtEnd(subscribe);
+            } else if (input instanceof Packet.Unsubscribe unsubscribe && writer != null) {
+                new UnsubscribeFlow(this).unsubscribe(unsubscribe);
+            }
+        }
+        subscriptions.storeUnfinished();
+    }
+
+    /** @param reason the cause, unless the client has sent DISCONNECT before */
+    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+    private void end(DisconnectReason cause, DisconnectReason reason, String detail) {
+        if (disconnectWaits && reason.discardsWill()) {
+            node.wills().discard(ownership.slot().claim(), loop.executor());
         }
         if (accepted) {
             disconnects.ended(reason, detail);
@@ -371,11 +459,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
                 "client={} remote={} reason={} {}", client.id(), client.person().address(), reason.tag(), detail);
         node.meters().ended(reason).increment();
         node.meters().connections.down();
-        inbound.hold(HoldReason.CLOSING);
+        stopReading();
         timeout.cancel();
-        if (keepAlive != null) {
-            keepAlive.stop();
-        }
+        order.close();
         if (rateLimiter != null) {
             rateLimiter.close();
         }
@@ -384,7 +470,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             delivery.close(); // first, so that no subscription has to search its part in a long list
             subscriptions.close();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
-            ownership.end(unwritten, reason, accepted, disconnects.newExpirySeconds);
+            ownership.end(unwritten, cause.isClaimLost() ? cause : reason, accepted, disconnects.newExpirySeconds);
         }
         channel.flush(); // the last answers
         channel.close();

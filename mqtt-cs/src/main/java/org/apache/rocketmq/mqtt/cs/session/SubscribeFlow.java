@@ -7,12 +7,14 @@ import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.UNSPECIFIED_ERROR;
 
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -26,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
@@ -47,6 +50,8 @@ import org.slf4j.LoggerFactory;
  *   <li>read the retained messages, send the SUBACK, then send the retained messages.
  * </ol>
  *
+ * <p>Several packets take these steps in parallel, and are answered in their order.
+ *
  * <p>Owns the client's subscriptions and their routes, until {@link #close}. Event loop only.
  */
 final class SubscribeFlow {
@@ -62,6 +67,10 @@ final class SubscribeFlow {
     private final RouteTable routes;
     private final SubscribeChecks checks;
     final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
+    /** In the order of their arrival. */
+    private final ArrayDeque<PendingSubscribe> unanswered = new ArrayDeque<>(0);
+    /** A SUBACK was sent, and its retained messages go out before anything else happens. */
+    private boolean answering;
     /** Length of all filters. */
     private int characters;
 
@@ -145,9 +154,26 @@ final class SubscribeFlow {
         return removed;
     }
 
+    /** Whether a SUBSCRIBE is not finished. */
+    boolean isSubscribing() {
+        return answering || !unanswered.isEmpty();
+    }
+
+    /** Whether the packet changes the QoS or the options of a subscription. */
+    boolean changesExisting(Subscribe packet) {
+        for (Subscription request : packet.requests()) {
+            SubscriptionState existing = subscriptions.get(request.filter());
+            if (existing != null && existing.isChangedBy(request)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Handles the filters one after another, as if each had its own packet [MQTT-3.8.4-4]. */
     void onSubscribe(Subscribe packet) {
         PendingSubscribe pending = new PendingSubscribe(packet);
+        unanswered.add(pending);
         session.requests.add(pending.requests.size() * REQUEST_SIZE);
         Map<SubscriptionState, List<Request>> changed = new LinkedHashMap<>(0);
         pending.requests.forEach(request -> subscribe(request, changed));
@@ -157,9 +183,41 @@ final class SubscribeFlow {
                 StartPoint.EARLIEST,
                 () -> requests.forEach(
                         request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
-        if (!pending.answered) {
+        if (!pending.isReady) {
             pending.timeout = session.schedule(
                     () -> timedOut(pending), session.node.settings().metadataTimeout());
+        }
+    }
+
+    /** For a packet that still waits when the session ends. {@link #storeUnfinished} must follow. */
+    void onSubscribeAtEnd(Subscribe packet) {
+        OrderBy order = OrderBy.wantedBy(packet.userProperties());
+        for (Subscription wanted : packet.requests()) {
+            if (checks.check(wanted, order) != SUCCESS) {
+                continue;
+            }
+            SubscriptionState existing = subscriptions.get(wanted.filter());
+            if (existing != null) {
+                existing.wanted = wanted;
+            } else if (checks.hasRoomFor(wanted.filter(), subscriptions.size(), characters)) {
+                add(wanted);
+            }
+        }
+    }
+
+    /**
+     * Stores the subscriptions that are not finished when a persistent session ends. Many clients do not subscribe again
+     * if their session is present.
+     */
+    void storeUnfinished() {
+        if (session.writer == null || !queues.canDeliver()) {
+            return;
+        }
+        for (SubscriptionState subscription : subscriptions.values()) {
+            if (!subscription.isStored()) { // a position that was written before stays
+                StartPoint from = subscription.filter.isShared() ? StartPoint.EARLIEST : queues.recentPoint();
+                session.writer.add(subscription.change(queues.queueOf(subscription.filter), from));
+            }
         }
     }
 
@@ -326,15 +384,34 @@ final class SubscribeFlow {
         }
         pending.retained = prefetch;
         prefetch.start(() -> {
-            pending.answered = true;
+            pending.isReady = true;
             if (pending.timeout != null) {
                 pending.timeout.cancel(false);
             }
-            answer(pending.subAck(session.node.settings().protocol().hidesDenials()));
-            session.node.events().subscribed(session, pending);
-            prefetch.send(); // after each SUBSCRIBE, even if the subscription existed [MQTT-3.8.4-3]
-            session.requests.answered(pending.requests.size() * REQUEST_SIZE);
+            answerNext();
         });
+    }
+
+    private void answerNext() {
+        PendingSubscribe next = unanswered.peek();
+        if (answering || next == null || !next.isReady) {
+            return;
+        }
+        unanswered.remove();
+        answering = true;
+        answer(next.subAck(session.node.settings().protocol().hidesDenials()));
+        session.node.events().subscribed(session, next);
+        // after each SUBSCRIBE, even if the subscription existed [MQTT-3.8.4-3]
+        Objects.requireNonNull(next.retained).send();
+        // behind the task that sends them
+        PortCall.execute(session.loop.executor(), () -> PortCall.run(() -> answered(next), session.channel));
+    }
+
+    private void answered(PendingSubscribe pending) {
+        answering = false;
+        session.requests.answered(pending.requests.size() * REQUEST_SIZE);
+        answerNext();
+        session.order.proceed();
     }
 
     private void answer(SubAck subAck) {

@@ -74,9 +74,12 @@ final class SubscriptionState {
 
     /** Whether the session store has the QoS and the options of the latest request. Most clients repeat theirs. */
     boolean isStored() {
-        return stored != null
-                && stored.qos() == wanted.qos()
-                && stored.options().equals(wanted.options());
+        return stored != null && !isChangedBy(stored);
+    }
+
+    /** Whether a request has another QoS or other options than the latest one. */
+    boolean isChangedBy(Subscription request) {
+        return request.qos() != wanted.qos() || !request.options().equals(wanted.options());
     }
 
     /** The change that stores the latest request. The caller must write it and then call {@link #written}. */

@@ -15,8 +15,8 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 /** Handles UNSUBSCRIBE. A persistent session stores the end of its subscriptions before the UNSUBACK. Event loop only. */
 record UnsubscribeFlow(SessionHandler session) {
 
-    /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
-    void onUnsubscribe(Unsubscribe packet) {
+    /** Ends the subscriptions. @return the answer */
+    UnsubAck unsubscribe(Unsubscribe packet) {
         List<Integer> codes = new ArrayList<>(packet.filters().size());
         for (TopicFilter filter : packet.filters()) {
             SubscriptionState subscription = session.subscriptions.subscriptions.get(filter);
@@ -27,9 +27,15 @@ record UnsubscribeFlow(SessionHandler session) {
             }
         }
         session.node.events().unsubscribed(session, packet.filters(), codes);
-        UnsubAck answer = new UnsubAck(packet.packetId(), codes);
+        return new UnsubAck(packet.packetId(), codes);
+    }
+
+    /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
+    void onUnsubscribe(Unsubscribe packet) {
+        UnsubAck answer = unsubscribe(packet);
         if (session.writer == null) {
             session.send(answer);
+            session.order.unsubscribed();
             return;
         }
         session.requests.add(SubscribeFlow.REQUEST_SIZE);
@@ -40,6 +46,7 @@ record UnsubscribeFlow(SessionHandler session) {
             timer.cancel(false);
             session.send(answer);
             session.requests.answered(SubscribeFlow.REQUEST_SIZE);
+            session.order.unsubscribed();
         });
     }
 }

@@ -5,6 +5,7 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,6 +35,7 @@ public final class WillPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
     private final PublishStore store;
     private final WillStore due;
@@ -47,6 +49,9 @@ public final class WillPublisher {
 
     /** Completes for each client when none of its wills is being stored. */
     private final Map<ClientId, CompletableFuture<Void>> unstored = new ConcurrentHashMap<>();
+
+    /** Connections that ended a short time ago with a DISCONNECT that had to wait. */
+    private final Set<Claim> discarded = ConcurrentHashMap.newKeySet();
 
     WillPublisher(PublishStore store, Ports ports, PendingWrites pendingWrites, Counter refused) {
         this.store = store;
@@ -65,6 +70,18 @@ public final class WillPublisher {
     /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
     CompletionStage<Void> publishEnded(DueWill will, EventExecutor loop) {
         return publish(will, !nodes.isLeaseSure(), loop); // with a valid lease, no other node can have published it
+    }
+
+    /**
+     * The client has sent DISCONNECT, but its next connection may reach the metadata before the end of this one. The will
+     * then becomes due, and must not be published [MQTT-3.14.4-3].
+     */
+    void discard(Claim claim, EventExecutor loop) {
+        if (!loop.isShuttingDown()) {
+            discarded.add(claim);
+            Future<?> unused =
+                    loop.schedule(() -> discarded.remove(claim), DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Publishes a will that another node may have published. */
@@ -123,6 +140,9 @@ public final class WillPublisher {
     }
 
     private CompletionStage<Void> store(DueWill will, boolean mayBeStored, EventExecutor loop) {
+        if (discarded.contains(will.claim())) {
+            return CompletableFuture.completedStage(null);
+        }
         Message message = will.will().message(will.claim().client());
         Origin origin = new Origin.OfWill(will.claim());
         return Retry.untilDone(loop, LONGEST_PAUSE, failures -> {

@@ -7,7 +7,6 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
 import static org.apache.rocketmq.mqtt.cs.Bytes.number;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
-import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -109,19 +108,6 @@ final class RetainedPrefetchTest {
         fakes.puts.open();
         gateway.run();
         assertThat(client.received()).containsExactly("PUBLISH q0 a m");
-    }
-
-    @Test
-    void ignoresAnswersAfterUnsubscribe() {
-        retain("a", "m", 0);
-        retain("b", "n", 0);
-        fakes.finds.shut();
-        client.send(subscribe(1, "a", 0), unsubscribe(2, "a"), subscribe(3, "b", 0));
-        gateway.run();
-        fakes.finds.open();
-        gateway.run();
-        assertThat(client.received())
-                .containsExactly("UNSUBACK 2", "SUBACK 1 [0]", "SUBACK 3 [0]", "PUBLISH q0 retain b n");
     }
 
     @Test

@@ -151,12 +151,10 @@ final class SessionEventsTest {
     }
 
     @Test
-    void keepsTheOrderOfPacketsThatOvertakeASubAck() {
+    void keepsTheOrderOfPacketsThatAreSentBackToBack() {
         TestClient client = connectFrom("192.0.2.1");
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a/+", 1), unsubscribe(2, "a/+"), subscribe(3, "a/+", 0));
-        fakes.routeAdds.carryOut(1);
-        here.run();
         fakes.routeAdds.open();
         here.run();
 

@@ -248,24 +248,12 @@ final class SubscribeFlowTest {
     }
 
     @Test
-    void unsubscribeEndsAPendingSubscription() {
-        fakes.routeAdds.shut();
-        client.send(subscribe(1, "a", 0), unsubscribe(2, "a"));
-        assertThat(client.received()).containsExactly("UNSUBACK 2");
-        fakes.routeAdds.open();
-        gateway.run();
-        assertThat(client.received()).containsExactly("SUBACK 1 [0]");
-        assertThat(routesOf("a")).isZero();
-        assertThat(gateway.gauge("mqtt_subscriptions")).isZero();
-    }
-
-    @Test
     void subscribesAgainAfterEndingAPendingSubscription() {
         fakes.starts.shut();
         client.send(subscribe(1, "a", 0), unsubscribe(2, "a"), subscribe(3, "a", 1));
         fakes.starts.open();
         gateway.run();
-        assertThat(client.received()).containsExactly("UNSUBACK 2", "SUBACK 1 [0]", "SUBACK 3 [1]");
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "UNSUBACK 2", "SUBACK 3 [1]");
         assertThat(routesOf("a")).isEqualTo(1);
         gateway.store("a", "m", 1);
         assertThat(client.received()).containsExactly("PUBLISH q1 id=1 a m");

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.codec.Packet;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the packets of one connection take effect in the order in which they were sent. Several PUBLISH, SUBSCRIBE or
+ * UNSUBSCRIBE packets in a row run in parallel; a packet of another kind waits until they are finished, and all later
+ * packets wait behind it. The end of the input and faults in it keep their place in this order.
+ *
+ * <p>Acknowledgements of deliveries do not come here, and a PINGREQ keeps its place only for a moment. No packet waits for anything that the client must send
+ * later, so there is no deadlock when the gateway stops reading. Waiting packets count as {@link PendingRequests}, which
+ * limits them. Event loop only; ends with the session.
+ */
+final class PacketOrder {
+
+    /** Approximate memory for a waiting packet without its content. */
+    private static final int PACKET_SIZE = 100;
+
+    /** Clients close the connection if the PINGRESP is late. */
+    private static final Duration LONGEST_PING_WAIT = Duration.ofMillis(250);
+
+    private final SessionHandler session;
+    private final Consumer<Object> apply;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+    private KnownMessages known = KnownMessages.NOT_AWAITED;
+    private @Nullable Future<?> pingTimer;
+    private int unsubscribing;
+    /** Whether the client has published since its last SUBSCRIBE. */
+    private boolean published;
+
+    private boolean proceeding;
+    private boolean stopped;
+
+    private record Waiting(Object input, int size) {}
+
+    /** Whether the messages that are stored already have been sent, for the packet that is next. */
+    private enum KnownMessages {
+        NOT_AWAITED,
+        AWAITED,
+        SENT
+    }
+
+    /** @param apply lets an input take effect */
+    PacketOrder(SessionHandler session, Consumer<Object> apply) {
+        this.session = session;
+        this.apply = apply;
+    }
+
+    /** @param input a {@link Packet}, a {@link Fault}, or the {@link DisconnectReason} with which the input ends */
+    void add(Object input) {
+        if (waiting.isEmpty() && !proceeding && mayStart(input)) {
+            start(input);
+        } else {
+            Waiting added = new Waiting(input, sizeOf(input));
+            waiting.add(added);
+            session.requests.add(added.size);
+            if (input instanceof Packet.PingReq && pingTimer == null) {
+                pingTimer = session.schedule(this::answerPings, LONGEST_PING_WAIT);
+            }
+        }
+    }
+
+    private void answerPings() {
+        pingTimer = null;
+        List<Waiting> pings = waiting.stream()
+                .filter(each -> each.input instanceof Packet.PingReq)
+                .toList();
+        waiting.removeIf(each -> each.input instanceof Packet.PingReq);
+        for (Waiting ping : pings) {
+            apply.accept(ping.input);
+            session.requests.answered(ping.size);
+        }
+        proceed();
+    }
+
+    /** Starts the packets that need not wait any longer. To be called whenever a packet is finished. */
+    void proceed() {
+        if (proceeding || waiting.isEmpty()) {
+            return;
+        }
+        proceeding = true;
+        try {
+            while (!stopped && !waiting.isEmpty() && mayStart(waiting.element().input)) {
+                Waiting next = waiting.remove();
+                try {
+                    start(next.input);
+                } finally {
+                    session.requests.answered(next.size);
+                }
+            }
+        } finally {
+            proceeding = false;
+        }
+    }
+
+    private void start(Object input) {
+        known = KnownMessages.NOT_AWAITED;
+        if (input instanceof Packet.Publish) {
+            published = true;
+        } else if (input instanceof Packet.Subscribe) {
+            published = false;
+        } else if (input instanceof Packet.Unsubscribe) {
+            unsubscribing++;
+        }
+        apply.accept(input);
+    }
+
+    /** An UNSUBSCRIBE is answered. */
+    void unsubscribed() {
+        unsubscribing--;
+        proceed();
+    }
+
+    private boolean mayStart(Object input) {
+        boolean isSubscribing = session.subscriptions.isSubscribing();
+        boolean isStoring = session.publishes.isStoring();
+        if (input instanceof Packet.Subscribe subscribe) {
+            if (isStoring || unsubscribing > 0) {
+                return false;
+            }
+            if (session.subscriptions.changesExisting(subscribe)) {
+                return !isSubscribing && areKnownMessagesSent();
+            }
+            return !published || areKnownMessagesSent();
+        }
+        if (input instanceof Packet.Unsubscribe) {
+            return !isStoring && !isSubscribing && areKnownMessagesSent();
+        }
+        if (input instanceof Packet.Ack ack && ack.type() == PacketType.PUBREL) {
+            return !isStoring || !session.publishes.awaitsPubRec(ack.packetId());
+        }
+        return !isSubscribing && unsubscribing == 0 && !(input instanceof Fault && isStoring);
+    }
+
+    /** Stored messages must go out under the subscriptions that the client had when they were stored. */
+    private boolean areKnownMessagesSent() {
+        if (known == KnownMessages.NOT_AWAITED) {
+            known = KnownMessages.AWAITED;
+            afterKnownMessages(() -> {
+                known = KnownMessages.SENT;
+                proceed();
+            });
+        }
+        return known == KnownMessages.SENT;
+    }
+
+    private void afterKnownMessages(Runnable then) {
+        then.run();
+    }
+
+    private int sizeOf(Object input) {
+        if (input instanceof Packet.Publish publish) {
+            return publish.message(session.client.id()).weight();
+        }
+        if (input instanceof Packet.Subscribe subscribe) {
+            return subscribe.requests().stream()
+                            .mapToInt(request ->
+                                    PACKET_SIZE + request.filter().value().length())
+                            .sum()
+                    + subscribe.userProperties().stream()
+                            .mapToInt(property -> PACKET_SIZE
+                                    + property.name().length()
+                                    + property.value().length())
+                            .sum();
+        }
+        if (input instanceof Packet.Unsubscribe unsubscribe) {
+            return unsubscribe.filters().stream()
+                    .mapToInt(filter -> PACKET_SIZE + filter.value().length())
+                    .sum();
+        }
+        return PACKET_SIZE
+                + (input instanceof Packet.Auth auth && auth.data() != null
+                        ? auth.data().size()
+                        : 0);
+    }
+
+    /** Starts no further packets. @return the inputs that were waiting; none if it was called before */
+    List<Object> stop() {
+        List<Object> inputs =
+                stopped ? List.of() : waiting.stream().map(Waiting::input).toList();
+        stopped = true;
+        return inputs;
+    }
+
+    /** Frees the waiting packets. To be called after the session has ended. */
+    void close() {
+        stopped = true;
+        while (!waiting.isEmpty()) {
+            session.requests.answered(waiting.remove().size);
+        }
+    }
+}

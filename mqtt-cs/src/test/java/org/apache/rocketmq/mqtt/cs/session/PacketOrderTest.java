@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.frame;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pubRel;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
+import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
+import static org.apache.rocketmq.mqtt.cs.Bytes.text;
+import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
+import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.PortControl;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Packets that a client sends back to back, while the stores are slow. */
+final class PacketOrderTest {
+
+    private static final int PERSISTENT = 0x00;
+    private static final int CLEAN = 0x02;
+    private static final int WILL = 0x04;
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestClient client = gateway.connect("client");
+
+    @AfterEach
+    void releasesAllResources() {
+        gateway.close();
+    }
+
+    private void open(PortControl port) {
+        port.open();
+        gateway.run();
+    }
+
+    private static byte[] retain(String topic, String payload) {
+        return frame(0x31, text(topic), utf8(payload));
+    }
+
+    private static byte[] device(int flags) {
+        return (flags & WILL) == 0
+                ? connect("MQTT", 4, flags, 0, text("device"))
+                : connect("MQTT", 4, flags, 0, text("device"), text("status"), text("will"));
+    }
+
+    private List<String> stored() {
+        return fakes.store.appended().stream()
+                .map(message -> message.payload().utf8())
+                .toList();
+    }
+
+    private List<String> filtersOfDevice() {
+        return fakes.metadata.state(new ClientId("device")).subscriptions().keySet().stream()
+                .map(TopicFilter::value)
+                .toList();
+    }
+
+    @Test
+    void aPublishBehindASubscribeReachesTheSubscription() {
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "a", 0), publish("a", "own"));
+        assertThat(stored()).isEmpty();
+        open(fakes.routeAdds);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 a own");
+    }
+
+    @Test
+    void aRetainedPublishBehindASubscribeComesLiveOnly() {
+        fakes.finds.shut();
+        client.send(subscribe(1, "a", 0), retain("a", "own"));
+        open(fakes.finds);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 a own");
+    }
+
+    @Test
+    void aPublishBehindAnUnsubscribeDoesNotReachTheSubscription() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 1);
+        fakes.writes.shut();
+        device.send(unsubscribe(2, "a"), publish("a", "own", 1, 3));
+        open(fakes.writes);
+        assertThat(device.received()).containsExactly("UNSUBACK 2", "PUBACK 3");
+    }
+
+    @Test
+    void aPublishBeforeASubscribeComesOnlyIfItIsRetained() {
+        fakes.puts.shut();
+        fakes.appends.shut();
+        client.send(publish("a/1", "plain"), retain("a/2", "kept"), subscribe(1, "a/+", 0));
+        open(fakes.puts);
+        assertThat(client.received()).isEmpty();
+        open(fakes.appends);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a/2 kept");
+    }
+
+    @Test
+    void subscribesRunInParallelAndAreAnsweredInOrder() {
+        client.send(retain("a", "1"), retain("b", "2"));
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "a", 0), subscribe(2, "b", 0));
+        assertThat(fakes.routeAdds.size()).isEqualTo(2);
+        fakes.routeAdds.carryOut(1);
+        gateway.run();
+        assertThat(client.received()).isEmpty();
+        open(fakes.routeAdds);
+        assertThat(client.received())
+                .containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a 1", "SUBACK 2 [0]", "PUBLISH q0 retain b 2");
+    }
+
+    @Test
+    void anUnsubscribeBehindASubscribeFollowsTheRetainedMessages() {
+        client.send(retain("a", "kept"));
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "a", 0), unsubscribe(2, "a"));
+        open(fakes.routeAdds);
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept", "UNSUBACK 2");
+    }
+
+    @Test
+    void aPubrelBehindItsPublishIsAnsweredAfterIt() {
+        fakes.appends.shut();
+        client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));
+        open(fakes.appends);
+        assertThat(client.received()).containsExactly("PUBREC 7", "PUBCOMP 7", "PUBREC 7", "PUBCOMP 7");
+        assertThat(stored()).containsExactly("1", "2");
+    }
+
+    @Test
+    void pingsAndAcknowledgementsDoNotWaitForASlowSubscribe() {
+        TestClient device = gateway.connect(connect("device", 1));
+        device.subscribe("a", 1);
+        gateway.store("a", "m", 1);
+        device.ignore();
+        fakes.routeAdds.shut();
+        device.send(subscribe(2, "b", 0), publish("b", "own"), pubAck(1));
+        assertThat(gateway.gauge("mqtt_inflight")).isZero();
+        for (int i = 0; i < 3; i++) {
+            device.send(pingReq());
+            gateway.pass(Duration.ofSeconds(1));
+            assertThat(device.received()).containsExactly("PINGRESP");
+        }
+        open(fakes.routeAdds);
+        assertThat(device.received()).containsExactly("SUBACK 2 [0]", "PUBLISH q0 b own");
+    }
+
+    @Test
+    void stopsReadingWhileManyPacketsWaitWithoutEndingTheKeepAlive() {
+        TestClient device = gateway.connect(connect("device", 1));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "a", 0));
+        device.send(IntStream.range(0, 200).mapToObj(i -> publish("a", "m" + i)).toArray(byte[][]::new));
+        assertThat(device.isRead()).isFalse();
+        gateway.pass(Duration.ofSeconds(3));
+        open(fakes.routeAdds);
+        assertThat(device.payloads())
+                .isEqualTo(IntStream.range(0, 200).mapToObj(i -> "m" + i).toList());
+        assertThat(device.isRead()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CLEAN, CLEAN | WILL, PERSISTENT, PERSISTENT | WILL})
+    void packetsBeforeADisconnectTakeEffect(int flags) {
+        TestClient device = gateway.connect(device(flags));
+        fakes.routeAdds.shut();
+        fakes.writes.shut();
+        device.send(subscribe(1, "a", 1), publish("b", "0"), publish("b", "1", 1, 2), publish("b", "2", 2, 3));
+        device.send(disconnect());
+        open(fakes.routeAdds);
+        fakes.writes.open();
+        gateway.run();
+        assertThat(device.isOpen()).isFalse();
+        assertThat(stored()).containsExactly("0", "1", "2");
+        assertThat(gateway.count("mqtt_disconnects", "reason", "disconnect")).isEqualTo(1);
+        if ((flags & CLEAN) == 0) {
+            assertThat(filtersOfDevice()).containsExactly("a");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {CLEAN, PERSISTENT | WILL})
+    void packetsBeforeADisconnectTakeEffectIfTheClientReturnsAtOnce(int flags) {
+        TestClient device = gateway.connect(device(flags));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "a", 1), publish("b", "0"), subscribe(2, "c", 1), disconnect());
+        TestClient back = gateway.open();
+        back.send(device(flags));
+        open(fakes.routeAdds);
+        assertThat(stored()).as("no will").containsExactly("0");
+        gateway.store("a", "first", 0);
+        gateway.store("c", "second", 0);
+        assertThat(back.payloads()).isEqualTo(flags == CLEAN ? List.of() : List.of("first", "second"));
+        assertThat(gateway.count("mqtt_disconnects", "reason", "disconnect")).isEqualTo(1);
+        back.send(disconnect());
+    }
+
+    @Test
+    void packetsBeforeABrokenConnectionTakeEffectBeforeTheWill() {
+        TestClient device = gateway.connect(device(PERSISTENT | WILL));
+        device.subscribe("old", 1);
+        fakes.routeAdds.shut();
+        device.send(subscribe(2, "a", 1), publish("b", "0"), publish("b", "1", 1, 3), unsubscribe(4, "old"));
+        device.drop();
+        open(fakes.routeAdds);
+        assertThat(stored()).containsExactly("0", "1", "will");
+        assertThat(filtersOfDevice()).containsExactly("a");
+    }
+
+    @Test
+    void aWillThatADisconnectAsksForFollowsTheMessages() {
+        TestClient device = gateway.open();
+        device.send(Bytes5.connect(
+                Bytes5.CLEAN_START | Bytes5.WILL,
+                0,
+                Bytes5.properties(),
+                text("device"),
+                Bytes5.properties(),
+                text("status"),
+                text("will")));
+        fakes.puts.shut();
+        device.send(Bytes5.retain("b", "last"), Bytes5.disconnect(0x04));
+        open(fakes.puts);
+        assertThat(stored()).containsExactly("last", "will");
+    }
+
+    @Test
+    void packetsBeforeAMalformedOneTakeEffectBeforeTheWill() {
+        TestClient device = gateway.connect(device(CLEAN | WILL));
+        fakes.routeAdds.shut();
+        fakes.puts.shut();
+        device.send(subscribe(1, "a", 0), retain("b", "last"), frame(0x00), disconnect());
+        open(fakes.routeAdds);
+        open(fakes.puts);
+        assertThat(device.isOpen()).isFalse();
+        assertThat(stored()).containsExactly("last", "will");
+    }
+}
