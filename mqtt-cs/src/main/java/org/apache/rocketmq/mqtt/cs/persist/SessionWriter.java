@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.persist;
 
 import io.netty.channel.Channel;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +61,9 @@ public final class SessionWriter {
     /** Packet ids of messages that were not taken from their shared group. */
     private final Set<Integer> notTaken = new HashSet<>(0);
 
+    /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
+    private final Set<QueueProgress> used = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
     private boolean writing;
     private boolean waitingForRetry;
     private boolean closed;
@@ -84,6 +89,9 @@ public final class SessionWriter {
 
     /** Writes a change with the next commit. */
     public void add(SessionChange change) {
+        if (change instanceof SessionChange.Unsubscribed unsubscribed) {
+            used.removeIf(one -> one.queue().equals(unsubscribed.queue()));
+        }
         next.add(change);
         timer.schedule(this);
     }
@@ -94,8 +102,32 @@ public final class SessionWriter {
     }
 
     public void progressed(QueueProgress progress) {
+        used.add(progress);
         next.addProgress(progress);
         timer.schedule(this);
+    }
+
+    /**
+     * Adds the messages that were sent beyond the positions. Commits leave them out: the positions pass them a moment
+     * later, unless the session ends.
+     */
+    private void addSentAhead() {
+        if (timer.store.storesSentAhead()) {
+            for (QueueProgress one : used) {
+                List<Long> places = one.sentAhead();
+                if (!places.isEmpty()) {
+                    next.add(new SessionChange.SentAhead(one.queue(), one.broker(), places));
+                    next.addProgress(one);
+                }
+            }
+        }
+        used.clear();
+    }
+
+    /** Like {@link #flush()}, for a session that sends nothing more: leaves nothing for {@link #close}. */
+    public CompletionStage<Void> flushAll() {
+        addSentAhead();
+        return flush();
     }
 
     /**
@@ -207,6 +239,7 @@ public final class SessionWriter {
             current.append(next);
             next = current;
         }
+        addSentAhead();
         // The store knows whether a message was taken. If it was not, the group delivers it to another member.
         List<SessionChange> changes = next.changes().stream()
                 .filter(change -> !(change instanceof SessionChange.Taken))

@@ -3,13 +3,11 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.channel.Channel;
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +38,10 @@ public final class ConnectionRegistry {
         private final Channel channel;
         final long connectedAtMillis = System.currentTimeMillis();
         final PublishPermit permit = new PublishPermit();
-        /**
-         * Completes, on any thread, when all older connections of the client are closed, with the changes of their
-         * session that are not written.
-         */
-        final CompletionStage<List<SessionChange>> othersClosed;
+        /** Completes, on any thread, when all older connections of the client are closed. */
+        final CompletionStage<Void> othersClosed;
 
-        private final CompletableFuture<List<SessionChange>> closed = new CompletableFuture<>();
+        private final CompletableFuture<Void> closed = new CompletableFuture<>();
         /** The client's new connection, if it ended this one; the gateway is empty if it is this one. */
         volatile @Nullable Successor successor;
         /** Until then, a claim of the client counts as that of an operator. In milliseconds since 1970. */
@@ -59,9 +54,8 @@ public final class ConnectionRegistry {
                 CompletionStage<Void> closedElsewhere) {
             this.claim = claim;
             this.channel = channel;
-            CompletionStage<List<SessionChange>> closedHere =
-                    previous == null ? CompletableFuture.completedStage(List.of()) : previous.closed;
-            this.othersClosed = closedHere.thenCombine(closedElsewhere, (unwritten, done) -> unwritten);
+            this.othersClosed =
+                    previous == null ? closedElsewhere : previous.closed.thenCompose(done -> closedElsewhere);
         }
 
         Claim claim() {
@@ -126,18 +120,14 @@ public final class ConnectionRegistry {
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
         if (others != null && others.highestEpoch > claim.epoch()) {
-            remove(slot, null);
+            remove(slot);
             return null;
         }
         return slot;
     }
 
-    /**
-     * Removes a closed connection. If the client may send its messages again, the permit must have ended before.
-     *
-     * @param unwritten changes of the session that are not written; null if the connection had no session
-     */
-    void remove(ConnectionSlot slot, @Nullable List<SessionChange> unwritten) {
+    /** Removes a closed connection. If the client may send its messages again, the permit must have ended before. */
+    void remove(ConnectionSlot slot) {
         ClientId client = slot.claim.client();
         if (slot.permit.hasEnded()
                 && !slot.permit.settled().toCompletableFuture().isDone()) {
@@ -146,8 +136,7 @@ public final class ConnectionRegistry {
                     slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot.permit));
         }
         slots.remove(client, slot);
-        slot.othersClosed.whenComplete(
-                (ofOthers, fault) -> slot.closed.complete(unwritten == null ? ofOthers : unwritten));
+        slot.othersClosed.whenComplete((done, fault) -> slot.closed.complete(null));
     }
 
     /** This node has lost its lease, and all its claims with it. */
@@ -171,7 +160,7 @@ public final class ConnectionRegistry {
             return permit == null ? CompletableFuture.completedStage(null) : permit.settled();
         }
         slot.takenOver(new Successor(node, ""));
-        return slot.closed.thenCompose(unwritten -> slot.permit.settled());
+        return slot.closed.thenCompose(done -> slot.permit.settled());
     }
 
     /** Disconnects a client that is connected to another node now. */

@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -35,7 +38,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     /** A clean claim deletes the session. */
     CompletionStage<Void> delete(ClientId client) {
         return claim(new ClaimRequest(client, true, 0, null, Map.of()))
-                .thenCompose(claimed -> release(claimed, List.of()));
+                .thenCompose(claimed -> release(claimed, unwritten -> List.of()));
     }
 
     /** Fails with REFUSED if the client has no session. */
@@ -46,10 +49,10 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     private CompletionStage<Void> move(ClaimRequest request, Map<QueueName, StartPoint> positions, int attempts) {
         return claim(request).thenCompose(claimed -> {
             if (!claimed.isPresent()) { // it has just ended, and the claim has created an empty one
-                return release(claimed, List.of(new SessionChange.ExpiresAfter(0)))
+                return release(claimed, unwritten -> List.of(new SessionChange.ExpiresAfter(0)))
                         .thenCompose(released -> failed(Category.REFUSED, request, "it has ended"));
             }
-            return writeAndRelease(claimed, moves(claimed, positions)).exceptionallyCompose(fault -> {
+            return writeAndRelease(claimed, positions).exceptionallyCompose(fault -> {
                 GatewayException why = GatewayException.of(fault);
                 if (why.category() != Category.REFUSED) {
                     return CompletableFuture.failedStage(why);
@@ -68,14 +71,18 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     }
 
     /** A position in a queue that the session has left would be the start of a later subscription. */
-    private static List<SessionChange> moves(Claimed claimed, Map<QueueName, StartPoint> positions) {
+    private static List<SessionChange> moves(SessionState state, Map<QueueName, StartPoint> positions) {
         List<SessionChange> changes = new ArrayList<>();
         positions.forEach((queue, to) -> {
-            if (claimed.state().positions().containsKey(queue)) {
+            if (state.positions().containsKey(queue)) {
+                state.sentAhead()
+                        .getOrDefault(queue, Map.of())
+                        .keySet()
+                        .forEach(broker -> changes.add(new SessionChange.SentAhead(queue, broker, List.of())));
                 to.marks().forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark)));
             }
         });
-        for (Delivery delivery : claimed.state().inflight()) {
+        for (Delivery delivery : state.inflight()) {
             if (delivery.isSkippedBy(positions)) {
                 changes.add(new SessionChange.Completed(delivery.packetId()));
             }
@@ -84,11 +91,23 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     }
 
     /** Changes that go with the release would be dropped without an error after a later claim. */
-    private CompletionStage<Void> writeAndRelease(Claimed claimed, List<SessionChange> changes) {
+    private CompletionStage<Void> writeAndRelease(Claimed claimed, Map<QueueName, StartPoint> positions) {
+        List<SessionChange> changes = moves(claimed.state(), positions);
         CompletionStage<Void> written = PortCall.invoke(() -> sessions().write(claimed.claim(), changes));
-        return written.handle((done, fault) -> claimed)
-                .thenCompose(same -> release(claimed, List.of()))
+        return written.handle((done, fault) -> fault == null)
+                .thenCompose(isMoved ->
+                        release(claimed, unwritten -> isMoved ? movedAgain(claimed, unwritten, positions) : unwritten))
                 .thenCompose(released -> written);
+    }
+
+    /** The last changes of the connection count for the queues that are not moved. */
+    private static List<SessionChange> movedAgain(
+            Claimed claimed, List<SessionChange> unwritten, Map<QueueName, StartPoint> positions) {
+        List<SessionChange> changes = new ArrayList<>(unwritten);
+        if (!changes.isEmpty()) {
+            changes.addAll(moves(claimed.state().after(unwritten), positions));
+        }
+        return changes;
     }
 
     private CompletionStage<Claimed> claim(ClaimRequest request) {
@@ -97,21 +116,42 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
             slot.sessionChangeUntilMillis = System.currentTimeMillis()
                     + node.settings().metadataTimeout().toMillis();
         }
-        return PortCall.invoke(() -> sessions().claim(request));
+        CompletableFuture<Void> answered = unwritten().claimRequested(request.client(), request.cleanStart());
+        return PortCall.invoke(() -> sessions().claim(request)).whenComplete((claimed, fault) -> {
+            if (claimed != null && claimed.isPresent()) {
+                unwritten().claimed(claimed.claim());
+            }
+            answered.complete(null);
+        });
     }
 
-    /** Closes the connection only now, so that a client that returns at once finds the changed session. */
-    private CompletionStage<Void> release(Claimed claimed, List<SessionChange> last) {
-        CompletionStage<Void> unusedHere = node.registry().disconnectOlder(claimed.claim(), "");
-        CompletionStage<Void> unusedElsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
+    /**
+     * Closes the connection only now, so that a client that returns at once finds the changed session.
+     *
+     * @param last makes the last changes from those that the connection has not written
+     */
+    private CompletionStage<Void> release(Claimed claimed, UnaryOperator<List<SessionChange>> last) {
+        Claim claim = claimed.claim();
+        Takeovers takeovers = node.takeovers();
+        CompletionStage<List<SessionChange>> inherited =
+                takeovers.inherited(claimed, takeovers.disconnectElsewhere(claimed, loop), loop);
+        CompletionStage<Void> unused = node.registry().disconnectOlder(claim, "");
         if (claimed.overtaken() != null) {
             node.wills().publishDue(claimed.overtaken(), loop);
         }
         return node.pendingWrites()
                 .add(
-                        "claim of " + claimed.claim().client(),
-                        () -> Retry.untilDone(
-                                loop, LONGEST_PAUSE, failures -> sessions().release(claimed.claim(), last)));
+                        "claim of " + claim.client(),
+                        () -> inherited.thenApply(last).thenCompose(changes -> {
+                            unwritten().closed(claim, changes);
+                            return Retry.untilDone(
+                                    loop, LONGEST_PAUSE, failures -> sessions().release(claim, changes));
+                        }))
+                .whenComplete((done, fault) -> unwritten().ended(claim, loop));
+    }
+
+    private UnwrittenChanges unwritten() {
+        return node.takeovers().unwritten;
     }
 
     private SessionStore sessions() {

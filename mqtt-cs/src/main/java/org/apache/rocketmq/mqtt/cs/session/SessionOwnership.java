@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -31,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class SessionOwnership {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final CompletionStage<List<SessionChange>> NO_CHANGES = CompletableFuture.completedStage(List.of());
 
     private final NodeServices node;
+    private final UnwrittenChanges unwritten;
     private final EventExecutor loop;
     private final SessionStore sessions;
     private final Channel channel;
@@ -42,6 +45,9 @@ public final class SessionOwnership {
     private final @Nullable Will will;
     private @Nullable Claim claim;
     private @Nullable ConnectionSlot slot;
+    /** The changes that the claim before this one has not written. */
+    private CompletionStage<List<SessionChange>> inherited = NO_CHANGES;
+
     private boolean isStored;
     private boolean ended;
 
@@ -54,6 +60,7 @@ public final class SessionOwnership {
             long expirySeconds,
             @Nullable Will will) {
         this.node = loop.node();
+        this.unwritten = node.takeovers().unwritten;
         this.loop = loop.executor();
         this.sessions = node.ports().sessions();
         this.channel = channel;
@@ -79,6 +86,7 @@ public final class SessionOwnership {
     public void acquire(Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
         LightQueues queues = node.ports().queues();
         node.registry().claimRequested(client);
+        CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart);
         PortCall.call(
                 channel,
                 () -> sessions.claim(new ClaimRequest(
@@ -89,46 +97,59 @@ public final class SessionOwnership {
                         expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()))),
                 claimed -> {
                     try {
-                        claimed(claimed, onDone, onFailure);
+                        claimed(claimed, answered, onDone, onFailure);
                     } finally {
                         node.registry().claimAnswered(client);
                     }
                 },
                 fault -> {
                     node.registry().claimAnswered(client);
+                    answered.complete(null);
                     failed(fault, onFailure);
                 });
     }
 
-    private void claimed(Claimed claimed, Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
+    private void claimed(
+            Claimed claimed,
+            CompletableFuture<Void> answered,
+            Consumer<@Nullable Owned> onDone,
+            Consumer<Throwable> onFailure) {
         claim = claimed.claim();
         isStored = expirySeconds != 0 || claimed.isPresent();
-        CompletionStage<Void> closedElsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
+        if (isStored) {
+            unwritten.claimed(claimed.claim());
+        }
+        answered.complete(null);
+        CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
+        inherited = node.takeovers().inherited(claimed, elsewhere, loop);
         if (ended) { // the client has connected again all the same, which ends its older connection
             CompletionStage<Void> unused = node.registry().disconnectOlder(claimed.claim(), "");
             publishWillOfLastConnection(claimed);
-            release(claimed.claim(), List.of());
+            releaseUnused(claimed.claim());
             return;
         }
-        ConnectionSlot registered = node.registry().register(claimed.claim(), channel, closedElsewhere);
+        ConnectionSlot registered =
+                node.registry().register(claimed.claim(), channel, elsewhere.thenAccept(last -> {}));
         if (registered == null) {
             publishWillOfLastConnection(claimed);
             onDone.accept(null);
             return;
         }
         slot = registered;
+        CompletionStage<List<SessionChange>> changes = inherited;
         PortCall.call(
                 channel,
-                () -> registered.othersClosed.thenCompose(unwritten -> {
+                () -> registered.othersClosed.thenCompose(closed -> {
                     publishWillOfLastConnection(claimed);
                     // the will must be stored before the messages that the client publishes now
                     return node.wills()
                             .stored(client, loop, node.settings().takeoverTimeout())
-                            .thenApply(stored -> unwritten);
+                            .thenCompose(stored -> changes);
                 }),
-                unwritten -> {
+                last -> {
                     if (!ended) {
-                        onDone.accept(new Owned(claimed, claimed.isPresent() ? unwritten : List.of()));
+                        inherited = NO_CHANGES; // frees the memory
+                        onDone.accept(new Owned(claimed, last));
                     }
                 },
                 fault -> failed(fault, onFailure));
@@ -156,13 +177,24 @@ public final class SessionOwnership {
         ended = true;
         Claim held = claim;
         ConnectionSlot registered = slot;
-        if (held != null && registered != null) {
+        if (registered != null) {
             registered.permit.end();
-            node.registry().remove(registered, null);
-            registered.othersClosed.whenComplete((unwritten, fault) -> release(held, isStored ? unwritten : List.of()));
-        } else if (held != null) {
-            release(held, List.of());
+            node.registry().remove(registered);
         }
+        if (held != null) {
+            releaseUnused(held);
+        }
+    }
+
+    /** A claim without a session passes the changes of the claim before it on. */
+    private void releaseUnused(Claim held) {
+        endClaim(
+                "claim of " + client,
+                held,
+                () -> inherited.thenCompose(last -> {
+                    unwritten.closed(held, last);
+                    return release(held, last);
+                }));
     }
 
     boolean hasWill() {
@@ -193,12 +225,12 @@ public final class SessionOwnership {
     /**
      * Gives the client up at the end of its session.
      *
-     * @param unwritten changes of the session that are not written
+     * @param changes changes of the session that are not written
      * @param accepted whether the client was sent a CONNACK that accepts it; otherwise it has no will
      * @param newExpirySeconds session expiry that the client chose in its DISCONNECT; null if it chose none
      */
     public void end(
-            List<SessionChange> unwritten, DisconnectReason reason, boolean accepted, @Nullable Long newExpirySeconds) {
+            List<SessionChange> changes, DisconnectReason reason, boolean accepted, @Nullable Long newExpirySeconds) {
         Claim held = Objects.requireNonNull(claim);
         ConnectionSlot registered = Objects.requireNonNull(slot);
         ended = true;
@@ -209,31 +241,36 @@ public final class SessionOwnership {
         if (isStored || !disconnected) { // the client may send its messages again
             registered.permit.end();
         }
-        // The next connection would write the old positions over those that an operator has set.
-        node.registry().remove(registered, reason == DisconnectReason.SESSION_CHANGED ? List.of() : unwritten);
+        unwritten.closed(held, changes);
+        node.registry().remove(registered);
         if (reason.isClaimLost()) {
+            unwritten.ended(held, loop);
             return;
         }
-        List<SessionChange> last = new ArrayList<>(unwritten);
+        List<SessionChange> last = new ArrayList<>(changes);
         if (newExpirySeconds != null && isStored) {
             last.add(new SessionChange.ExpiresAfter(newExpirySeconds));
         }
         if (will == null || !accepted || reason.discardsWill()) {
-            release(held, last); // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
+            // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
+            endClaim("claim of " + client, held, () -> release(held, last));
             return;
         }
-        node.pendingWrites()
-                .add(
-                        "will and claim of " + client,
-                        () -> untilDone(last, changes -> sessions.end(held, changes))
-                                .thenCompose(
-                                        due -> due.map(owned -> node.wills().publishEnded(owned, loop))
-                                                .orElse(CompletableFuture.completedStage(null))));
+        endClaim(
+                "will and claim of " + client,
+                held,
+                () -> untilDone(last, some -> sessions.end(held, some))
+                        .thenCompose(due -> due.map(owned -> node.wills().publishEnded(owned, loop))
+                                .orElse(CompletableFuture.completedStage(null))));
     }
 
-    private void release(Claim held, List<SessionChange> last) {
-        node.pendingWrites()
-                .add("claim of " + client, () -> untilDone(last, changes -> sessions.release(held, changes)));
+    private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {
+        CompletionStage<Void> unused =
+                node.pendingWrites().add(what, write).whenComplete((done, fault) -> unwritten.ended(held, loop));
+    }
+
+    private CompletionStage<Void> release(Claim held, List<SessionChange> last) {
+        return untilDone(last, changes -> sessions.release(held, changes));
     }
 
     /** If the store refuses the changes, the claim must end without them. */

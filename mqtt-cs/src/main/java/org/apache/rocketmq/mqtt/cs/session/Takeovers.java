@@ -6,6 +6,7 @@ import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -26,12 +28,19 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Closes the old connection of a client that has moved from another node to this one [MQTT-3.1.4-2]. This node has the
  * client's claim, so the other node can write nothing more. It is asked to close the connection, and the client is
  * accepted when it answers, or after a timeout. The request is repeated until the node answers or dies. A node also
- * closes a connection when the metadata reports the client at another node. Safe for any thread.
+ * closes a connection when the metadata reports the client at another node.
+ *
+ * <p>The new connection also gets the changes of the session that the old one has not written, from this node or with
+ * the answer of the other. Safe for any thread.
  */
 public final class Takeovers implements RouteListener {
 
@@ -40,6 +49,12 @@ public final class Takeovers implements RouteListener {
     /** Further requests are not repeated. */
     private static final int MAX_REPEATED = 10_000;
 
+    /** Fits into a frame between gateways. */
+    private static final int MAX_ANSWER_BYTES = 1_000_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
+
+    final UnwrittenChanges unwritten;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -47,6 +62,7 @@ public final class Takeovers implements RouteListener {
     private final Counter requested;
     private final Counter unanswered;
     private final Counter dropped;
+    private final Counter changesLost;
     private final AtomicInteger pending = new AtomicInteger();
 
     Takeovers(Ports ports, ConnectionRegistry registry, ConnectSettings settings) {
@@ -58,10 +74,20 @@ public final class Takeovers implements RouteListener {
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
         this.dropped = meters.discard("takeover_forgotten");
-        peers.serve(
-                Service.TAKEOVER,
-                (node, request) ->
-                        registry.disconnectOlder(decode(request), node).thenApply(done -> Payload.EMPTY));
+        this.changesLost = meters.discard("takeover_changes");
+        this.unwritten = new UnwrittenChanges(settings.metadataTimeout().plus(timeout));
+        peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
+    }
+
+    private CompletionStage<Payload> answer(Claim claim, String node) {
+        return registry.disconnectOlder(claim, node).thenCombine(unwritten.before(claim), (closed, last) -> {
+            Payload answer = last.encode();
+            if (answer.size() <= MAX_ANSWER_BYTES) {
+                return answer;
+            }
+            changesLost.increment();
+            return Payload.EMPTY;
+        });
     }
 
     static Payload encode(Claim claim) {
@@ -88,43 +114,90 @@ public final class Takeovers implements RouteListener {
      * @param loop event loop of the new connection
      * @return completes when the connection is closed, or the node does not answer; never fails
      */
-    CompletionStage<Void> disconnectElsewhere(Claimed claimed, EventExecutor loop) {
+    CompletionStage<LastChanges> disconnectElsewhere(Claimed claimed, EventExecutor loop) {
         String node = claimed.previousNode();
         if (node == null) {
-            return CompletableFuture.completedStage(null);
+            return CompletableFuture.completedStage(LastChanges.NONE);
         }
         requested.increment();
         Claim claim = claimed.claim();
         Optional<Node> asked = nodes.find(node);
         boolean mayRepeat = pending.incrementAndGet() <= MAX_REPEATED;
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        CompletionStage<Void> unused = Retry.untilDone(loop, LONGEST_PAUSE, failures -> {
+        CompletableFuture<LastChanges> done = new CompletableFuture<>();
+        CompletionStage<Payload> unused = Retry.untilDone(loop, LONGEST_PAUSE, failures -> {
                     if (failures > 0 && (asked.isEmpty() || !nodes.find(node).equals(asked))) {
-                        return CompletableFuture.completedStage(null); // the node has died, and its connections with it
+                        return CompletableFuture.completedStage(Payload.EMPTY); // the node has died
                     }
                     if (failures > 0 && !mayRepeat) {
                         dropped.increment();
-                        return CompletableFuture.completedStage(null);
+                        return CompletableFuture.completedStage(Payload.EMPTY);
                     }
-                    return ask(node, claim).whenComplete((closed, fault) -> complete(done, fault == null));
+                    return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)))
+                            .whenComplete((answer, fault) -> complete(done, answer));
                 })
                 .whenComplete((closed, fault) -> pending.decrementAndGet());
         if (!done.isDone()) {
             Future<?> unusedTimer =
-                    loop.schedule(() -> complete(done, false), timeout.toMillis(), TimeUnit.MILLISECONDS);
+                    loop.schedule(() -> complete(done, null), timeout.toMillis(), TimeUnit.MILLISECONDS);
         }
         return done;
     }
 
-    private void complete(CompletableFuture<Void> done, boolean answered) {
-        if (done.complete(null) && !answered) {
+    private void complete(CompletableFuture<LastChanges> done, @Nullable Payload answer) {
+        if (done.complete(answer == null ? LastChanges.NONE : changesIn(answer)) && answer == null) {
             unanswered.increment();
         }
     }
 
-    private CompletionStage<Void> ask(String node, Claim claim) {
-        return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)))
-                .thenAccept(closed -> {});
+    private LastChanges changesIn(Payload answer) {
+        try {
+            return LastChanges.decode(answer);
+        } catch (IllegalArgumentException e) {
+            changesLost.increment();
+            LOG.warn("answer to a takeover cannot be read, the client may get messages again", e);
+            return LastChanges.NONE;
+        }
+    }
+
+    /**
+     * The changes after the state of a claim that the claim before it has not written. To be called before the
+     * connection is registered. The caller must close an older connection on this node.
+     *
+     * @param elsewhere result of {@link #disconnectElsewhere}
+     * @return completes on any thread, without changes after a timeout; never fails
+     */
+    CompletionStage<List<SessionChange>> inherited(
+            Claimed claimed, CompletionStage<LastChanges> elsewhere, EventExecutor loop) {
+        long fenced = fencedEpoch(claimed);
+        if (!claimed.isPresent() || fenced == 0) {
+            return CompletableFuture.completedStage(List.of());
+        }
+        if (claimed.previousNode() != null) {
+            return elsewhere.thenApply(last -> last.of(fenced));
+        }
+        CompletableFuture<List<SessionChange>> done = new CompletableFuture<>();
+        CompletionStage<Void> unused =
+                unwritten.before(claimed.claim()).thenAccept(last -> done.complete(last.of(fenced)));
+        if (!done.isDone()) {
+            Future<?> unusedTimer = loop.schedule(
+                    () -> {
+                        if (done.complete(List.of())) {
+                            changesLost.increment();
+                        }
+                    },
+                    timeout.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        }
+        return done;
+    }
+
+    /** If the store of a plug-in does not tell, only a connection that is still open here can have changes. */
+    private long fencedEpoch(Claimed claimed) {
+        if (claimed.fencedEpoch() != Claimed.UNKNOWN) {
+            return claimed.fencedEpoch();
+        }
+        ConnectionSlot open = registry.find(claimed.claim().client());
+        return open == null ? 0 : open.claim().epoch();
     }
 
     @Override

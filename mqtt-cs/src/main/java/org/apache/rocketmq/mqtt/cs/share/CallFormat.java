@@ -16,8 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the values in a {@link GroupCall}. */
-final class CallFormat {
+/** Writes and reads the values in calls between gateways, such as a {@link GroupCall}. */
+public final class CallFormat {
 
     private static final int NO_PROPERTIES = 0;
     private static final int PROPERTIES = 1;
@@ -27,7 +27,7 @@ final class CallFormat {
 
     private CallFormat() {}
 
-    static void text(DataOutputStream out, String text) throws IOException {
+    public static void text(DataOutputStream out, String text) throws IOException {
         bytes(out, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -47,7 +47,7 @@ final class CallFormat {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static void message(DataOutputStream out, Message message) throws IOException {
+    public static void message(DataOutputStream out, Message message) throws IOException {
         text(out, message.topic().value());
         bytes(out, message.payload().bytes());
         out.writeByte(message.qos().level());
@@ -81,7 +81,7 @@ final class CallFormat {
         }
     }
 
-    static String text(DataInputStream in) throws IOException {
+    public static String text(DataInputStream in) throws IOException {
         return new String(bytes(in), StandardCharsets.UTF_8);
     }
 
@@ -101,7 +101,7 @@ final class CallFormat {
         return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    static Message message(DataInputStream in) throws IOException {
+    public static Message message(DataInputStream in) throws IOException {
         TopicName topic = new TopicName(text(in));
         Payload payload = Payload.of(bytes(in));
         Qos qos = Qos.of(in.readByte());
@@ -129,11 +129,11 @@ final class CallFormat {
     }
 
     @FunctionalInterface
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(DataInputStream in) throws IOException;
     }
 
-    static <T> List<T> list(DataInputStream in, Reader<T> reader) throws IOException {
+    public static <T> List<T> list(DataInputStream in, Reader<T> reader) throws IOException {
         List<T> all = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             all.add(reader.read(in));

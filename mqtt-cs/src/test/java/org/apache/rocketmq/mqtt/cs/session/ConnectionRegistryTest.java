@@ -55,7 +55,7 @@ final class ConnectionRegistryTest {
         ConnectionSlot second = registered("second", 2);
         assertThat(sentAway).containsExactly("first");
         assertThat(isAlone(second)).isFalse();
-        registry.remove(first, List.of());
+        registry.remove(first);
         assertThat(isAlone(second)).isTrue();
         assertThat(registry.size()).isEqualTo(1);
     }
@@ -73,17 +73,17 @@ final class ConnectionRegistryTest {
         ConnectionSlot second = registered("second", 2);
         ConnectionSlot third = registered("third", 3);
         assertThat(sentAway).containsExactly("first", "second");
-        registry.remove(second, List.of());
+        registry.remove(second);
         assertThat(isAlone(third)).isFalse();
-        registry.remove(first, List.of());
+        registry.remove(first);
         assertThat(isAlone(third)).isTrue();
     }
 
     @Test
     void removesClosedConnections() {
         ConnectionSlot first = registered("first", 1);
-        registry.remove(first, List.of());
-        registry.remove(first, List.of());
+        registry.remove(first);
+        registry.remove(first);
         assertThat(registry.size()).isZero();
         assertThat(isAlone(registered("second", 2))).isTrue();
         assertThat(sentAway).isEmpty();

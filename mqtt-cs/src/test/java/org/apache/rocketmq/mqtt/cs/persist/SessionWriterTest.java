@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.persist;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class SessionWriterTest {
+
+    private static final ClientId CLIENT = new ClientId("c");
+    private static final QueueName QUEUE = new QueueName("q");
+
+    private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
+
+    private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
+            implements QueueProgress {}
+
+    /** Has only the methods of earlier releases. */
+    private record PlugIn(SessionStore store) implements SessionStore {
+        @Override
+        public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
+            return store.claim(client, clean, will);
+        }
+
+        @Override
+        public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
+            return store.write(claim, changes);
+        }
+
+        @Override
+        public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
+            return store.release(claim, last);
+        }
+
+        @Override
+        public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
+            return store.end(claim, last);
+        }
+
+        @Override
+        public void onLoss(Runnable listener) {}
+    }
+
+    /** A session that has sent two messages ahead and has committed since. */
+    private SessionWriter committed(SessionStore store) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        SessionWriter writer = new SessionWriter(
+                new CommitTimer(
+                        store, channel.eventLoop(), ConnectSettings.builder().build()),
+                store.claim(CLIENT, false, null).toCompletableFuture().join().claim(),
+                channel,
+                List.of(),
+                fault -> {
+                    throw new AssertionError(fault);
+                });
+        writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
+        assertThat(writer.flush()).isCompleted();
+        return writer;
+    }
+
+    @Test
+    void onlyTheEndWritesWhatWasSentAhead() {
+        SessionWriter writer = committed(metadata);
+        assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
+
+        assertThat(metadata.state(CLIENT).after(writer.close()).sentAhead(QUEUE))
+                .isEqualTo(Map.of("b", List.of(20L, 30L)));
+    }
+
+    @Test
+    void flushAllLeavesNothingForTheEnd() {
+        SessionWriter writer = committed(metadata);
+
+        assertThat(writer.flushAll()).isCompleted();
+
+        assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
+        assertThat(writer.close()).isEmpty();
+    }
+
+    @Test
+    void writesNothingOfAQueueThatTheSessionHasLeft() {
+        SessionWriter writer = committed(metadata);
+        SessionChange left = new SessionChange.Unsubscribed(new TopicFilter("a"), QUEUE);
+
+        writer.add(left);
+
+        assertThat(writer.close()).containsExactly(left);
+    }
+
+    @Test
+    void storeOfAnEarlierReleaseGetsNoUnknownChange() {
+        assertThat(committed(new PlugIn(metadata)).close()).isEmpty();
+    }
+}
