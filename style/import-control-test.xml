@@ -14,6 +14,9 @@
 
   <subpackage name="common">
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
+    <subpackage name="compare">
+      <allow class="jdk.net.ExtendedSocketOptions"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="cs">
