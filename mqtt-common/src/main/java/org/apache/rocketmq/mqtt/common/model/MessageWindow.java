@@ -137,12 +137,12 @@ public final class MessageWindow {
                 throw new IllegalArgumentException("offset: " + message.offset() + " (expected: " + next + ")");
             }
             next++;
-            weightAfter += message.message().weight();
+            weightAfter += message.weight();
         }
         int drop = 0;
         long removed = 0;
         while (drop < size && (size - drop + more.size() > maxCount || weightAfter - removed > maxWeight)) {
-            removed += slots[start + drop++].message().weight();
+            removed += slots[start + drop++].weight();
         }
         return replace(drop, more, weightAfter - removed, removedWeight + removed);
     }
@@ -152,7 +152,7 @@ public final class MessageWindow {
         int drop = 0;
         long removed = 0;
         while (drop < size && first + drop < offset) {
-            removed += slots[start + drop++].message().weight();
+            removed += slots[start + drop++].weight();
         }
         return drop == 0 ? this : replace(drop, List.of(), weight - removed, removedWeight + removed);
     }

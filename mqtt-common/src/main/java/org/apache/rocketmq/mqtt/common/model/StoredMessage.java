@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.List;
+
 /**
  * An entry of a light queue.
  *
@@ -9,11 +11,21 @@ package org.apache.rocketmq.mqtt.common.model;
  * @param commitLogOffset offset in the broker's commit log, in bytes; grows with {@code offset}
  * @param storedAtMillis when the broker stored the message, by its clock, in Unix milliseconds
  * @param attempts number of earlier deliveries to the client; only entries of a retry queue have any
+ * @param parts the messages that the entry refers to, if it has none of its own; ordered by their commit log offsets, which
+ *     are not above that of the entry. Their offsets are negative, and tell the store where to read them again
  */
-public record StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis, int attempts) {
+public record StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis, int attempts, List<StoredMessage> parts) {
 
     private static final Message NONE =
             new Message(new TopicName("$none"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, null);
+
+    public StoredMessage {
+        parts = List.copyOf(parts);
+    }
+
+    public StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis, int attempts) {
+        this(message, offset, commitLogOffset, storedAtMillis, attempts, List.of());
+    }
 
     public StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis) {
         this(message, offset, commitLogOffset, storedAtMillis, 0);
@@ -22,6 +34,20 @@ public record StoredMessage(Message message, long offset, long commitLogOffset, 
     /** An entry that is not an application message. Readers skip it, and the offsets stay without gaps. */
     public static StoredMessage undeliverable(long offset, long commitLogOffset, long storedAtMillis) {
         return new StoredMessage(NONE, offset, commitLogOffset, storedAtMillis);
+    }
+
+    /** An entry that refers to several messages. Readers deliver these instead. */
+    public static StoredMessage ofParts(long offset, long commitLogOffset, long storedAtMillis, List<StoredMessage> parts) {
+        return new StoredMessage(NONE, offset, commitLogOffset, storedAtMillis, 0, parts);
+    }
+
+    /** The approximate size in memory, in bytes. */
+    public int weight() {
+        int weight = message.weight();
+        for (StoredMessage part : parts) {
+            weight += part.weight();
+        }
+        return weight;
     }
 
     @SuppressWarnings("ReferenceEquality") // a client may publish a message that equals NONE

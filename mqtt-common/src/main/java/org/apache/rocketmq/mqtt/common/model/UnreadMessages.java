@@ -125,6 +125,11 @@ public final class UnreadMessages {
         return early;
     }
 
+    /** Whether a message was announced that is neither read nor available. */
+    public boolean hasUnavailable() {
+        return !held.isEmpty();
+    }
+
     public long weight() {
         return early.weight() + heldWeight;
     }

@@ -72,6 +72,9 @@ public interface LightQueues {
     interface QueueListener {
         /** The queue has new messages, or the broker has lost messages and the queue starts again. */
         void onNews(SharedQueue queue);
+
+        /** The store has looked for messages and found no new ones. */
+        default void onNothingNew() {}
     }
 
     /**
@@ -79,6 +82,14 @@ public interface LightQueues {
      */
     @FunctionalInterface
     interface Interest extends AutoCloseable {
+        /**
+         * Whether the queue has or may have messages at a broker, so that the listener has been called or will be.
+         * Messages of other queues wait meanwhile, to keep the order of each publisher.
+         */
+        default boolean expectsMessages(String broker) {
+            return false;
+        }
+
         @Override
         void close();
     }

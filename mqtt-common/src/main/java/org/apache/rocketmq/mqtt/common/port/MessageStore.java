@@ -11,7 +11,7 @@ public interface MessageStore {
 
     /**
      * Stores a message and adds it to each light queue with a matching filter. Never blocks; the stage completes on any
-     * thread. Messages of one publisher to one topic are stored in call order.
+     * thread. Subscribers get the messages of one publisher in call order.
      *
      * @return fails with a {@link GatewayException} with a category that tells whether to retry
      */

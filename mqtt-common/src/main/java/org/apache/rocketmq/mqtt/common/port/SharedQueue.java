@@ -21,6 +21,20 @@ public interface SharedQueue {
     /** The name of the broker. */
     String broker();
 
+    /**
+     * The lowest commit log offset at which the queue may have a message that the {@link #window} has not had yet, also
+     * not among its early messages; {@link Long#MAX_VALUE} if no such message is known. Must be read before the window.
+     * Subscribers are notified when it rises.
+     */
+    default long unreadFrom() {
+        return Long.MAX_VALUE;
+    }
+
+    /** No message of QoS 0 that the window has had is behind this commit log offset. */
+    default long latestAtMostOnce() {
+        return Long.MAX_VALUE;
+    }
+
     /** The latest messages. */
     MessageWindow window();
 

@@ -4,11 +4,15 @@ package org.apache.rocketmq.mqtt.common.port;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 
 /** One broker of an {@link InMemoryMessageStore}. The lock of the store guards it. */
 final class InMemoryBroker {
@@ -47,6 +51,23 @@ final class InMemoryBroker {
             written.add(queue);
         }
         commitLogEnd += message.weight();
+        return written;
+    }
+
+    /** Adds one entry to each queue, which refers to those of the messages that belong there. */
+    List<InMemoryQueue> appendTogether(List<Message> messages, Function<Message, Set<QueueName>> targets) {
+        Map<QueueName, List<StoredMessage>> parts = new LinkedHashMap<>();
+        for (int i = 0; i < messages.size(); i++) {
+            StoredMessage part = new StoredMessage(messages.get(i), -1 - i, commitLogEnd + i, System.currentTimeMillis());
+            targets.apply(part.message()).forEach(name -> parts.computeIfAbsent(name, key -> new ArrayList<>()).add(part));
+        }
+        List<InMemoryQueue> written = new ArrayList<>();
+        parts.forEach((name, own) -> {
+            InMemoryQueue queue = queues.computeIfAbsent(name, key -> new InMemoryQueue(key, this.name, windowSize));
+            queue.appendParts(own, commitLogEnd + messages.size() - 1);
+            written.add(queue);
+        });
+        commitLogEnd += 100 + messages.size();
         return written;
     }
 

@@ -71,6 +71,12 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
         return CompletableFuture.completedStage(null);
     }
 
+    /** Stores messages like a burst of one publisher: each queue of the first broker gets one entry for all of them. */
+    public synchronized void appendTogether(List<Message> messages) {
+        appended.addAll(messages);
+        brokers.get(0).appendTogether(messages, message -> queuesOf(message.topic())).forEach(this::arrived);
+    }
+
     @Override
     public synchronized CompletionStage<Void> appendOnce(
             Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
@@ -156,7 +162,24 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
             brokers.forEach(broker -> broker.find(queue).ifPresent(watch::notifyListener));
         }
         others.add(watch);
-        return () -> close(watch);
+        return new Interest() {
+            @Override
+            public boolean expectsMessages(String broker) {
+                return isExpected(watch, broker);
+            }
+
+            @Override
+            public void close() {
+                InMemoryMessageStore.this.close(watch);
+            }
+        };
+    }
+
+    private synchronized boolean isExpected(Watch watch, String broker) {
+        return brokers.stream()
+                .filter(each -> each.name().equals(broker))
+                .flatMap(each -> each.find(watch.queue).stream())
+                .anyMatch(queue -> queue.unreadFrom() != Long.MAX_VALUE || watch.isPending(queue));
     }
 
     @Override
@@ -247,6 +270,12 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
             this.queue = queue;
             this.listener = listener;
             this.executor = executor;
+        }
+
+        boolean isPending(InMemoryQueue changed) {
+            synchronized (pending) {
+                return pending.contains(changed);
+            }
         }
 
         void notifyListener(InMemoryQueue changed) {

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
@@ -29,6 +31,7 @@ public final class InMemoryQueue implements SharedQueue {
     private final UnreadMessages unread = new UnreadMessages();
     private MessageWindow window = MessageWindow.emptyAt(0);
     private long firstKept;
+    private long latestAtMostOnce = -1;
     private int failures;
     private int fetches;
 
@@ -40,6 +43,12 @@ public final class InMemoryQueue implements SharedQueue {
 
     synchronized void append(Message message, long commitLogOffset, int attempts) {
         log.add(new StoredMessage(message, log.size(), commitLogOffset, System.currentTimeMillis(), attempts));
+        latestAtMostOnce = message.qos() == Qos.AT_MOST_ONCE ? commitLogOffset : latestAtMostOnce;
+    }
+
+    /** Adds one entry that refers to several messages. */
+    synchronized void appendParts(List<StoredMessage> parts, long commitLogOffset) {
+        log.add(StoredMessage.ofParts(log.size(), commitLogOffset, System.currentTimeMillis(), parts));
     }
 
     /** Adds the next messages of the broker to the window. */
@@ -66,6 +75,7 @@ public final class InMemoryQueue implements SharedQueue {
     synchronized Optional<StoredMessage> readAt(long commitLogOffset) {
         return log.stream()
                 .skip(firstKept)
+.flatMap(entry -> entry.parts().isEmpty() ? Stream.of(entry) : entry.parts().stream())
                 .filter(stored -> stored.commitLogOffset() == commitLogOffset)
                 .findFirst();
     }
@@ -100,6 +110,19 @@ public final class InMemoryQueue implements SharedQueue {
     @Override
     public String broker() {
         return broker;
+    }
+
+    @Override
+    public synchronized long unreadFrom() {
+        if (!unread.hasUnavailable()) {
+            return Long.MAX_VALUE;
+        }
+        return window.end() == 0 ? 0 : log.get((int) window.end() - 1).commitLogOffset() + 1;
+    }
+
+    @Override
+    public synchronized long latestAtMostOnce() {
+        return latestAtMostOnce;
     }
 
     @Override

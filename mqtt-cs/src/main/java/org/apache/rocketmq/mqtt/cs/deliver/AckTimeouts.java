@@ -79,7 +79,7 @@ final class AckTimeouts {
         retryQueue = session.resume(queue(), from, absence, Qos.AT_LEAST_ONCE);
     }
 
-    private QueueName queue() {
+    QueueName queue() {
         return session.loop.queues.retryQueueOf(client);
     }
 

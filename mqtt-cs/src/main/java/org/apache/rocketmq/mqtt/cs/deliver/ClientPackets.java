@@ -82,8 +82,8 @@ final class ClientPackets implements MessagePackets {
     }
 
     @Override
-    public Supplier<ByteBuf> live(StoredMessage stored, Qos qos, int packetId, Cursor cursor) {
-        QueueSubscription subscription = cursor.subscription;
+    public Supplier<ByteBuf> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
+        QueueSubscription subscription = source.subscription;
         return live(stored.message(), qos, packetId, subscription.options, subscription.isShared());
     }
 

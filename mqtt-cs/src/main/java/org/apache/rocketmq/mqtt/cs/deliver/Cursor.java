@@ -1,60 +1,67 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import io.netty.channel.Channel;
+import io.netty.util.concurrent.Future;
 import java.time.Duration;
-import java.util.concurrent.Future;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
-import org.apache.rocketmq.mqtt.common.model.Omission;
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one light queue at one broker for one session and delivers its messages. Unacknowledged messages are in {@link
- * Inflight}; a persistent session stores both.
- *
- * <p>Reads from the window that all subscribers share. If the session falls behind it, the cursor fetches messages of
- * its own and drops them when it must stop. Event loop only; created when the first messages arrive from the broker,
- * ends with its subscription.
+ * The position of one session in one light queue at one broker. It reads from the window that all subscribers share, and
+ * fetches messages of its own if it falls behind. Event loop only; created when the first messages arrive from the
+ * broker, ends with its subscription.
  */
-final class Cursor extends MessageSource implements QueueProgress {
+final class Cursor {
+
+    /** The position of the next message if there is none. */
+    static final long NONE = Long.MAX_VALUE;
 
     private static final Logger LOG = LoggerFactory.getLogger(Cursor.class);
     private static final int MAX_PER_FETCH = 32;
     private static final int INITIAL_MESSAGE_SIZE = 512;
 
-    private final SessionDelivery session;
-    final QueueSubscription subscription;
+    private final EventLoopDelivery loop;
+    private final Channel channel;
+    private final SentAhead sentAhead;
+    private final Listener listener;
+    private final EarlyScan early = new EarlyScan();
+    private final long from;
+
     private SharedQueue queue;
     private State state = State.UNLOCATED;
-    /** Queue offset of the next message. */
+    /** Queue offset of the next entry. */
     private long offset;
     /** The window generation in which the offset is valid. */
     private long generation;
 
     private long sentUpTo = -1;
-    /** Log position where the subscription starts; 0 as soon as a message behind it was seen. */
+    /** Log position where the subscription starts; 0 as soon as a message behind it was passed. */
     private long startPosition;
 
-    final EarlyDeliveries early = new EarlyDeliveries();
+    /** The log position of the next message, if it was seen. It stays known when the message leaves the memory. */
+    private long seenNext = -1;
     /** Whether the next message was not read from the broker yet, so that its queue offset is not known. */
     private boolean isEarly;
+    /** Whether the entry of the next message has further ones. */
+    private boolean hasFurtherParts;
 
     private @Nullable Slice slice;
     private int nextInSlice;
+    private long reservedBytes;
     private boolean behind;
-    private boolean delivering;
+    private boolean requesting;
 
-    private final RetriedCopies copies;
-    private @Nullable OmissionReporter omissions;
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
     private Duration retryDelay;
     private @Nullable Future<?> retry;
@@ -68,223 +75,154 @@ final class Cursor extends MessageSource implements QueueProgress {
         CLOSED
     }
 
-    Cursor(SessionDelivery session, QueueSubscription subscription, SharedQueue queue) {
-        this.session = session;
-        this.subscription = subscription;
+    interface Listener {
+
+        /** The store has answered, or can be asked again. */
+        void onReady();
+
+        /** The cursor has passed a message that was sent before. */
+        void onMoved();
+    }
+
+    /** @param from log position of the first message */
+    Cursor(EventLoopDelivery loop, Channel channel, SharedQueue queue, long from, SentAhead sentAhead, Listener listener) {
+        this.loop = loop;
+        this.channel = channel;
         this.queue = queue;
-        this.copies = new RetriedCopies(session, this);
-        this.startPosition = subscription.from.at(queue.broker());
-        this.retryDelay = session.loop.settings.retryMin();
+        this.from = from;
+        this.startPosition = from;
+        this.sentAhead = sentAhead;
+        this.listener = listener;
+        this.retryDelay = loop.settings.retryMin();
     }
 
-    @Override
-    public QueueName queue() {
-        return subscription.queue;
+    void use(SharedQueue latest) {
+        queue = latest;
     }
 
-    @Override
-    public String broker() {
-        return queue.broker();
-    }
-
-    @Override
-    public long sentUpTo() {
+    /** Log position behind the last message that was passed in the queue; -1 if there is none. */
+    long sentUpTo() {
         return sentUpTo;
     }
 
-    Delivery.Queued sourceOf(StoredMessage message) {
-        return new Delivery.Queued(queue(), broker(), message.offset(), message.commitLogOffset());
-    }
-
-    void messagesArrived(SharedQueue latest) {
-        queue = latest;
-        if (stopReason != StopReason.IDLE) {
-            moveBehindEarly();
-        }
-        session.ready(this);
-    }
-
-    /**
-     * A cursor that must stop still moves behind the messages that it took before they were read. Otherwise they would
-     * count as waiting, and the next connection of the client would get them twice.
-     */
-    private void moveBehindEarly() {
-        MessageWindow window = queue.window();
-        isEarly = false;
-        while (state == State.LOCATED
-                && window.generation() == generation
-                && offset >= window.first()
-                && offset < window.end()
-                && early.contain(window.get(offset))) {
-            moveBehind(window.get(offset));
-            session.progressed(this);
-        }
-    }
-
-    /** How many messages are in the queue behind the last one that was read. */
+    /** How many messages are in the queue behind the last one that was passed. Entries before the window are estimated. */
     long backlog() {
-        return state == State.UNLOCATED ? 0 : Math.max(0, queue.window().end() - offset);
+        MessageWindow window = queue.window();
+        long entries = state == State.UNLOCATED ? 0 : Math.max(0, window.end() - offset);
+        long known = Math.min(entries, window.size());
+        long messages = 0;
+        for (long at = window.end() - known; at < window.end(); at++) {
+            List<StoredMessage> parts = window.get(at).parts();
+            messages += parts.isEmpty() ? 1 : parts.stream().filter(part -> part.commitLogOffset() >= lowestPosition()).count();
+        }
+        return known == 0 ? entries : messages * entries / known;
     }
 
-    void close() {
-        state = State.CLOSED;
-        if (retry != null) {
-            retry.cancel(false);
+    /** No message that the cursor has yet to return is before this log position; {@link #NONE} if it knows of none. */
+    long nextPosition() {
+        long unread = queue.unreadFrom();
+        StoredMessage next = peek();
+        if (next != null && !isEarly) {
+            return next.commitLogOffset();
         }
-        copies.close();
-        slice = null;
-        setBehind(false);
+        if (state != State.LOCATED || behind) {
+            return Math.max(lowestPosition(), seenNext);
+        }
+        return Math.min(Math.max(unread, lowestPosition()), next == null ? NONE : next.commitLogOffset());
     }
 
-    @Override
-    int deliver(int max) {
-        stopReason = StopReason.IDLE;
-        if (subscription.isPaused()) {
-            return 0;
-        }
-        delivering = true;
+    private long lowestPosition() {
+        return Math.max(startPosition, sentUpTo);
+    }
+
+    /** Whether a message of QoS 0 may follow, at or after a log position. */
+    boolean mayHaveAtMostOnce(long position) {
+        return queue.latestAtMostOnce() >= Math.max(position, lowestPosition());
+    }
+
+    /** The next message; null if there is none, or if it {@linkplain #needsFetch must be fetched} or is being read. */
+    @Nullable
+    StoredMessage peek() {
+        isEarly = false;
         if (state == State.UNLOCATED) {
             locate();
         }
-        int delivered = 0;
-        while (state == State.LOCATED && stopReason == StopReason.IDLE && !copies.areWaiting()) {
-            if (delivered == max) {
-                stopReason = StopReason.YIELDED;
-            } else if (!session.output.isWritable()) {
-                stop(StopReason.YIELDED);
-            } else {
-                StoredMessage next = next();
-                if (next == null) {
-                    break;
-                }
-                if (deliver(next)) {
-                    delivered++;
-                }
-            }
-        }
-        delivering = false;
-        return delivered;
-    }
-
-    /** @return false if the message was skipped or must wait */
-    private boolean deliver(StoredMessage next) {
-        if (!isEarly) {
-            if (next.commitLogOffset() < startPosition || !next.isDeliverable()) {
-                moveBehind(next);
-                return false;
-            }
-            startPosition = 0;
-        }
-        if (!isEarly && early.contain(next)) {
-            moveBehind(next);
-            session.progressed(this);
-            return false;
-        }
-        Qos qos = next.message().qos().min(subscription.granted); // [MQTT-3.8.4-6]
-        Omission omission = subscription.omission(next, qos, broker());
-        if (omission != null) {
-            omit(next, omission);
-            return false;
-        }
-        if (next.attempts() > 0 && isWithheld(next)) {
-            return false;
-        }
-        if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
-            stop(StopReason.WINDOW_FULL);
-            return false;
-        }
-        moveBehind(next);
-        lastMessageSize = next.message().weight();
-        subscription.deliveredLive(next.message());
-        session.deliver(next, qos, this);
-        if (isEarly) {
-            session.loop.meters.early.increment();
-        }
-        return true;
-    }
-
-    private void omit(StoredMessage message, Omission why) {
-        if (why == Omission.STORED_WHILE_AWAY) {
-            subscription.missed(message, broker());
-        } else {
-            omissions = omissions == null ? new OmissionReporter(session.packets, this) : omissions;
-            omissions.report(message, why, isEarly);
-        }
-        boolean unused = message.attempts() > 0 && copies.isAcknowledged(message); // the copy has been read
-        moveBehind(message);
-        if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
-            session.progressed(this);
-        }
-    }
-
-    /** Whether a copy of the retry queue is not to be delivered now, or not at all. */
-    private boolean isWithheld(StoredMessage copy) {
-        if (copies.mustWait(copy)) {
-            slice = null;
-            return true;
-        }
-        if (copies.isAcknowledged(copy)) {
-            session.loop.meters.acknowledgedCopies.increment();
-            moveBehind(copy);
-            return true;
-        }
-        return false;
-    }
-
-    /** Stops and frees the fetched messages: a client that cannot take them must not use memory. */
-    private void stop(StopReason reason) {
-        stopReason = reason;
-        slice = null;
-    }
-
-    private void moveBehind(StoredMessage message) {
-        if (isEarly) {
-            early.took(message);
-            return;
-        }
-        offset = message.offset() + 1;
-        sentUpTo = message.commitLogOffset() + 1;
-    }
-
-    /** The next message, from the shared window or a slice of this cursor. If there is none, a read may have begun. */
-    private @Nullable StoredMessage next() {
-        isEarly = false;
         while (state == State.LOCATED) {
             MessageWindow window = queue.window();
             if (window.generation() != generation || offset > window.end()) {
                 restart();
                 continue;
             }
-            if (offset >= window.first()) {
-                slice = null;
-                setBehind(false);
-                if (offset < window.end()) {
-                    return window.get(offset);
-                }
-                isEarly = true;
-                return early.next(window.early(), Math.max(startPosition, sentUpTo));
+            StoredMessage entry = entryIn(window);
+            if (entry == null) {
+                isEarly = !behind;
+                return behind ? null : early.first(window.early(), lowestPosition(), sentAhead);
             }
-            setBehind(true);
-            if (slice == null && subscription.granted != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
-                stop(StopReason.WINDOW_FULL);
-                return null;
-            }
-            if (slice == null) {
-                fetch();
+            StoredMessage next = messageOf(entry);
+            if (next == null) {
+                pass(entry.commitLogOffset(), false);
+            } else if (sentAhead.contains(next.commitLogOffset())) {
+                advance(next);
+                listener.onMoved();
             } else {
-                StoredMessage next = nextOf(slice, window.first());
-                if (next != null) {
-                    return next;
-                }
+                seenNext = next.commitLogOffset();
+                return next;
             }
         }
         return null;
     }
 
-    /** The next message of a slice; null if the slice is used up or the cursor has reached the window. */
-    private @Nullable StoredMessage nextOf(Slice from, long windowFirst) {
-        while (nextInSlice < from.messages().size()) {
-            StoredMessage candidate = from.messages().get(nextInSlice);
+    /** Whether the last {@link #peek} returned a message that was not read from the broker yet. */
+    boolean isEarly() {
+        return isEarly;
+    }
+
+    /** Passes the message of the last {@link #peek}. */
+    void advance(StoredMessage message) {
+        lastMessageSize = message.message().weight();
+        if (isEarly) {
+            sentAhead.add(message.commitLogOffset());
+        } else {
+            startPosition = 0;
+            pass(message.commitLogOffset(), hasFurtherParts);
+        }
+    }
+
+    private void pass(long position, boolean staysInEntry) {
+        offset += staysInEntry ? 0 : 1;
+        sentUpTo = position + 1;
+        seenNext = -1;
+        sentAhead.removeBefore(sentUpTo);
+    }
+
+    /** The next message of an entry; null if it has none for this session. */
+    private @Nullable StoredMessage messageOf(StoredMessage entry) {
+        List<StoredMessage> parts = entry.parts();
+        hasFurtherParts = false;
+        for (int i = 0; i < parts.size(); i++) {
+            if (parts.get(i).commitLogOffset() >= lowestPosition()) {
+                hasFurtherParts = i + 1 < parts.size();
+                return parts.get(i);
+            }
+        }
+        return entry.isDeliverable() && entry.commitLogOffset() >= startPosition ? entry : null;
+    }
+
+    /** The entry at the offset, from the window or the slice; null if neither has it. */
+    private @Nullable StoredMessage entryIn(MessageWindow window) {
+        StoredMessage fetched = slice == null || offset >= window.first() ? null : nextOf(slice, window.first());
+        setBehind(offset < window.first());
+        if (fetched != null) {
+            return fetched;
+        }
+        dropSlice();
+        return behind || offset == window.end() ? null : window.get(offset);
+    }
+
+    /** The next entry of a slice; null if the slice is used up or the cursor has reached the window. */
+    private @Nullable StoredMessage nextOf(Slice fetched, long windowFirst) {
+        while (nextInSlice < fetched.messages().size()) {
+            StoredMessage candidate = fetched.messages().get(nextInSlice);
             if (candidate.offset() < offset) {
                 nextInSlice++;
                 continue;
@@ -292,15 +230,34 @@ final class Cursor extends MessageSource implements QueueProgress {
             skipTo(Math.min(candidate.offset(), windowFirst));
             return offset < windowFirst ? candidate : null;
         }
-        skipTo(Math.min(from.next(), windowFirst));
-        slice = null;
+        skipTo(Math.min(fetched.next(), windowFirst));
         return null;
     }
 
     private void skipTo(long next) {
         if (next > offset) {
-            session.loop.meters.expiredAtBroker.add(next - offset);
+            loop.meters.expiredAtBroker.add(next - offset);
             offset = next;
+        }
+    }
+
+    /** The fetched messages cannot be sent now. They stay only while the event loop has memory for them. */
+    void rest() {
+        if (slice != null && reservedBytes == 0) {
+            long bytes = slice.messages().stream().mapToLong(StoredMessage::weight).sum();
+            if (loop.slices.reserve(bytes)) {
+                reservedBytes = bytes;
+            } else {
+                slice = null;
+            }
+        }
+    }
+
+    private void dropSlice() {
+        if (slice != null) {
+            slice = null;
+            loop.slices.release(reservedBytes);
+            reservedBytes = 0;
         }
     }
 
@@ -309,64 +266,71 @@ final class Cursor extends MessageSource implements QueueProgress {
      * continues behind the last one.
      */
     private void restart() {
-        LOG.debug("queue={} broker={} offset={} the broker has lost messages", queue.name(), broker(), offset);
-        session.loop.meters.cursorResets.increment();
-        startPosition = Math.max(Math.max(startPosition, sentUpTo), subscription.from.at(broker()));
-        slice = null;
+        LOG.debug("queue={} broker={} offset={} the broker has lost messages", queue.name(), queue.broker(), offset);
+        loop.meters.cursorResets.increment();
+        startPosition = Math.max(lowestPosition(), from);
+        seenNext = -1;
+        dropSlice();
         locate();
     }
 
     private void locate() {
-        state = State.READING;
         generation = queue.window().generation();
-        PortCall.call(
-                session.channel,
-                () -> queue.locate(startPosition),
-                found -> {
-                    if (state == State.READING) {
-                        // The window may end before the offset. Messages before the start position are skipped then.
-                        continueAt(Math.min(found, queue.window().end()));
-                    }
-                },
-                fault -> retryLater(State.UNLOCATED, fault));
+        // The window may end before the offset. Messages before the start position are skipped then.
+        request(() -> queue.locate(startPosition), found -> continueAt(Math.min(found, queue.window().end())), State.UNLOCATED);
     }
 
-    private void fetch() {
-        state = State.READING;
-        long from = offset;
-        PortCall.call(
-                session.channel,
-                () -> queue.fetch(from, fetchSize()),
-                found -> {
-                    if (state != State.READING) {
-                        return;
-                    }
-                    if (found.next() <= from) {
-                        retryLater(State.LOCATED, new IllegalStateException("nothing at or behind offset " + from));
-                        return;
-                    }
-                    slice = found;
-                    nextInSlice = 0;
-                    continueAt(from);
-                },
-                fault -> retryLater(State.LOCATED, fault));
+    /** Whether the last {@link #peek} returned nothing because the cursor is behind the window. */
+    boolean needsFetch() {
+        return state == State.LOCATED && behind && slice == null;
     }
 
-    /** How many messages can probably be delivered at once. */
-    private int fetchSize() {
-        int max = MAX_PER_FETCH;
-        if (subscription.granted != Qos.AT_MOST_ONCE) {
-            max = Math.min(max, session.windowRoom());
+    /** Whether the log position of the next message is known, although the message may have to be fetched. */
+    boolean hasSeenNext() {
+        return seenNext >= 0;
+    }
+
+    boolean isReading() {
+        return state == State.READING;
+    }
+
+    /** Fetches as many messages as the session can probably send at once. */
+    void fetch(int maxCount, long maxBytes) {
+        int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, maxCount), maxBytes / lastMessageSize));
+        request(() -> queue.fetch(offset, count), this::fetched, State.LOCATED);
+    }
+
+    private void fetched(Slice found) {
+        if (found.next() <= offset) {
+            retryLater(State.LOCATED, new IllegalStateException("nothing at or behind offset " + offset));
+        } else {
+            slice = found;
+            nextInSlice = 0;
+            continueAt(offset);
         }
-        return (int) Math.max(1, Math.min(max, session.output.writableBytes() / lastMessageSize));
+    }
+
+    private <T> void request(Supplier<CompletionStage<T>> call, Consumer<T> onAnswer, State afterFailure) {
+        state = State.READING;
+        requesting = true;
+        PortCall.call(
+                channel,
+                call,
+                answer -> {
+                    if (state == State.READING) {
+                        onAnswer.accept(answer);
+                    }
+                },
+                fault -> retryLater(afterFailure, fault));
+        requesting = false;
     }
 
     private void continueAt(long next) {
         offset = next;
         state = State.LOCATED;
-        retryDelay = session.loop.settings.retryMin();
-        if (!delivering) {
-            session.ready(this);
+        retryDelay = loop.settings.retryMin();
+        if (!requesting) { // otherwise the caller continues
+            listener.onReady();
         }
     }
 
@@ -374,22 +338,30 @@ final class Cursor extends MessageSource implements QueueProgress {
         if (state != State.READING) {
             return;
         }
-        long millis = retryDelay.toMillis();
-        LOG.debug("queue={} broker={} offset={} read failed, retry in {} ms", queue(), broker(), offset, millis, fault);
-        session.loop.meters.readRetries.increment();
-        retry = session.loop.schedule(retryDelay, () -> {
+        LOG.debug("queue={} broker={} offset={} read failed, retry in {} ms", queue.name(), queue.broker(), offset, retryDelay.toMillis(), fault);
+        loop.meters.readRetries.increment();
+        retry = loop.schedule(retryDelay, () -> {
             if (state == State.READING) {
                 state = retryState;
-                session.ready(this);
+                listener.onReady();
             }
         });
-        retryDelay = session.loop.nextRetry(retryDelay);
+        retryDelay = loop.nextRetry(retryDelay);
     }
 
     private void setBehind(boolean now) {
         if (behind != now) {
             behind = now;
-            session.loop.meters.cursorsBehind.add(now ? 1 : -1);
+            loop.meters.cursorsBehind.add(now ? 1 : -1);
         }
+    }
+
+    void close() {
+        state = State.CLOSED;
+        if (retry != null) {
+            retry.cancel(false);
+        }
+        dropSlice();
+        setBehind(false);
     }
 }

@@ -24,6 +24,7 @@ public final class DeliveryMeters {
     final Counter acknowledgedCopies;
     final Counter windowsFull;
     final Counter cursorResets;
+    final Counter orderGivenUp;
     final Counter readRetries;
     final Counter unexpectedAcks;
     final Counter retainedDelivered;
@@ -47,6 +48,7 @@ public final class DeliveryMeters {
         acknowledgedCopies = meters.counter("mqtt_set_aside_not_wanted");
         windowsFull = meters.counter("mqtt_windows_full");
         lateAcks = meters.counter("mqtt_acks_late");
+        orderGivenUp = meters.counter("mqtt_order_given_up");
         cursorResets = meters.counter("mqtt_cursor_resets");
         readRetries = meters.counter("mqtt_cursor_read_retries");
         unexpectedAcks = meters.counter("mqtt_acks_unexpected");

@@ -28,6 +28,7 @@ public final class EventLoopDelivery {
     final SessionStore sessions;
     final Tracer tracer;
     final FrameCache frames = new FrameCache();
+    final SliceMemory slices = new SliceMemory();
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
 

@@ -44,9 +44,9 @@ final class GroupPackets implements MessagePackets {
     }
 
     @Override
-    public Supplier<GroupMessage> live(StoredMessage stored, Qos qos, int packetId, Cursor cursor) {
+    public Supplier<GroupMessage> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
         GroupMessage message = new GroupMessage(
-                group, packetId, qos, cursor.sourceOf(stored), stored.message(), Expiry.whileConnected(stored));
+                group, packetId, qos, source.sourceOf(stored), stored.message(), Expiry.whileConnected(stored));
         return () -> message;
     }
 

@@ -51,7 +51,7 @@ interface MessagePackets {
     void countSent(Qos qos);
 
     /** A message of a light queue. */
-    Supplier<?> live(StoredMessage stored, Qos qos, int packetId, Cursor cursor);
+    Supplier<?> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source);
 
     /** A message that was in flight on the last connection; null if it cannot be sent again. */
     @Nullable

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-/** A source of messages for one session: the {@link Cursor} of a queue, or the retained messages. Event loop only. */
+/** A source of messages for one session: the {@link QueueMerge} of a broker, or the retained messages. Event loop only. */
 abstract class MessageSource {
 
     /** Whether the {@link SourceScheduler} has the source in one of its queues. */

@@ -7,19 +7,19 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the messages that a {@link Cursor} does not deliver. Consecutive ones become one range, so that the backlog
- * of one client does not displace what is remembered of others. Event loop only; ends with the cursor.
+ * Reports the messages that a {@link QueueDelivery} does not deliver. Consecutive ones become one range, so that the backlog
+ * of one client does not displace what is remembered of others. Event loop only; ends with the subscription.
  */
 final class OmissionReporter {
 
     private final MessagePackets packets;
-    private final Cursor cursor;
+    private final QueueDelivery source;
     private @Nullable OmittedMessages last;
     private long reportedAtMillis;
 
-    OmissionReporter(MessagePackets packets, Cursor cursor) {
+    OmissionReporter(MessagePackets packets, QueueDelivery source) {
         this.packets = packets;
-        this.cursor = cursor;
+        this.source = source;
     }
 
     /** To be called before the cursor moves behind the message. An early message may have overtaken others. */
@@ -32,13 +32,13 @@ final class OmissionReporter {
             last.extendTo(message.commitLogOffset());
             return;
         }
-        last = OmittedMessages.single(cursor.queue(), cursor.broker(), message.commitLogOffset(), why);
+        last = OmittedMessages.single(source.queue(), source.broker(), message.commitLogOffset(), why);
         reportedAtMillis = System.currentTimeMillis();
         packets.omitted(last);
     }
 
     /** A range takes no message that is newer than its report, because the report may be forgotten by then. */
     private boolean continues(OmittedMessages range, StoredMessage message) {
-        return message.storedAtMillis() <= reportedAtMillis && range.includes(cursor.broker(), cursor.sentUpTo() - 1);
+        return message.storedAtMillis() <= reportedAtMillis && range.includes(source.broker(), source.sentUpTo() - 1);
     }
 }

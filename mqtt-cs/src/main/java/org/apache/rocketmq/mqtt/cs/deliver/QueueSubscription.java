@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session's subscription to one light queue: its start point, its QoS, and a {@link Cursor} for each broker. Event
+ * One session's subscription to one light queue: its start point, its QoS, and a {@link QueueDelivery} for each broker. Event
  * loop only; ends with {@link SessionDelivery#unsubscribe} or with the session.
  */
 public final class QueueSubscription {
@@ -42,7 +41,11 @@ public final class QueueSubscription {
     /** How many callers have paused the delivery. */
     private int pauses;
 
-    private @Nullable List<Cursor> cursors;
+    private List<QueueDelivery> deliveries = List.of();
+
+    /** Whether the route of a resumed subscription is missing, so that other gateways do not announce its messages. */
+    private boolean lacksRoute;
+
     private boolean closed;
 
     /** The subscription is new: live messages wait until the retained messages are read. */
@@ -179,8 +182,8 @@ public final class QueueSubscription {
     }
 
     void resume() {
-        if (--pauses == 0 && cursors != null) {
-            cursors.forEach(session::ready);
+        if (--pauses == 0) {
+            deliveries.forEach(QueueDelivery::onReady);
         }
     }
 
@@ -210,31 +213,87 @@ public final class QueueSubscription {
     }
 
     void messagesArrived(SharedQueue shared) {
-        if (cursors == null) {
-            cursors = new ArrayList<>(1);
-        }
-        for (Cursor cursor : cursors) {
-            if (cursor.broker().equals(shared.broker())) {
-                cursor.messagesArrived(shared);
-                return;
+        at(shared.broker()).messagesArrived(shared);
+    }
+
+    /** The other queues of the session may have waited for messages of this one. */
+    void nothingNew() {
+        session.mergeAgain();
+    }
+
+    /** Messages of the session's other queues wait until {@link #routed}: this one may have earlier messages. */
+    public void awaitRoute() {
+        lacksRoute = true;
+    }
+
+    public void routed() {
+        lacksRoute = false;
+        nothingNew();
+    }
+
+    @Nullable
+    QueueDelivery find(String broker) {
+        for (int i = 0; i < deliveries.size(); i++) {
+            if (deliveries.get(i).broker().equals(broker)) {
+                return deliveries.get(i);
             }
         }
-        Cursor cursor = new Cursor(session, this, shared);
-        cursors.add(cursor);
-        cursor.messagesArrived(shared);
+        return null;
+    }
+
+    /** Creates the delivery for a broker if there is none. */
+    QueueDelivery at(String broker) {
+        QueueDelivery delivery = find(broker);
+        if (delivery == null) {
+            delivery = new QueueDelivery(session, this, broker, session.mergeOf(this, broker));
+            deliveries = Stream.concat(deliveries.stream(), Stream.of(delivery)).toList();
+        }
+        return delivery;
+    }
+
+    /** See {@link Cursor#nextPosition}. */
+    long nextPosition(String broker) {
+        QueueDelivery delivery = find(broker);
+        return delivery == null ? expectedFrom(broker) : delivery.nextPosition();
+    }
+
+    /** Like {@link #nextPosition}, before the first messages have arrived from the broker. */
+    long expectedFrom(String broker) {
+        return watch != null && watch.expectsMessages(broker) ? from.at(broker) : unroutedFrom(broker);
+    }
+
+    /** The log position from which on messages may not be announced; {@link Cursor#NONE} if all are. */
+    long unroutedFrom(String broker) {
+        return lacksRoute ? presentSince(broker) : Cursor.NONE;
+    }
+
+    /** The log position at which the client connected again, or an earlier one. */
+    long presentSince(String broker) {
+        long end = absence == null ? StartPoint.UNKNOWN : absence.end(broker);
+        return end == StartPoint.UNKNOWN ? from.at(broker) : end;
+    }
+
+    /** Whether the subscription is to a topic filter, and not to a queue of the client. */
+    boolean hasFilter() {
+        return filter != null;
+    }
+
+    /** Whether the subscription gets a message of another queue, too. */
+    boolean includes(StoredMessage stored, String broker) {
+        return filter != null && filter.matches(stored.message().topic()) && stored.commitLogOffset() >= from.at(broker);
     }
 
     /** How many messages are in the queue behind the last one that was read. */
     public long backlog() {
-        return cursors == null ? 0 : cursors.stream().mapToLong(Cursor::backlog).sum();
+        return deliveries.stream().mapToLong(QueueDelivery::backlog).sum();
     }
 
     QueuePosition position() {
         StartPoint next = from;
         Map<String, List<Long>> early = new HashMap<>();
-        for (Cursor cursor : cursors == null ? List.<Cursor>of() : cursors) {
-            next = next.with(cursor.broker(), Math.max(from.at(cursor.broker()), cursor.sentUpTo()));
-            early.put(cursor.broker(), cursor.early.from(cursor.sentUpTo()));
+        for (QueueDelivery delivery : deliveries) {
+            next = next.with(delivery.broker(), Math.max(from.at(delivery.broker()), delivery.sentUpTo()));
+            early.put(delivery.broker(), delivery.sentAhead());
         }
         return new QueuePosition(isResumed() ? null : from, next, early);
     }
@@ -242,8 +301,6 @@ public final class QueueSubscription {
     void close() {
         closed = true;
         deduplicator = null;
-        if (cursors != null) {
-            cursors.forEach(Cursor::close);
-        }
+        deliveries.forEach(QueueDelivery::close);
     }
 }

@@ -100,6 +100,18 @@ final class QueueWatch implements QueueListener {
         }
     }
 
+    @Override
+    public void onNothingNew() {
+        for (QueueSubscription subscription : subscriptions) {
+            subscription.nothingNew();
+        }
+    }
+
+    /** Whether the first messages of a broker are on their way to the subscriptions. */
+    boolean expectsMessages(String broker) {
+        return interest.expectsMessages(broker);
+    }
+
     private boolean covers(StartPoint wanted) {
         // A broker that is missing in one of the two start points has position 0 there.
         return from.marks().keySet().stream().allMatch(broker -> from.at(broker) <= wanted.at(broker));

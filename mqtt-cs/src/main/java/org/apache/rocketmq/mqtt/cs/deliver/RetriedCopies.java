@@ -7,37 +7,32 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells when a {@link Cursor} of a retry queue delivers a copy: when its retry delay has passed, unless the client has
- * acknowledged the message. Event loop only; ends with the cursor.
+ * Tells when a {@link QueueDelivery} of a retry queue delivers a copy: when its retry delay has passed, unless the client has
+ * acknowledged the message. Event loop only; ends with the subscription.
  */
 final class RetriedCopies {
 
     private final SessionDelivery session;
-    private final Cursor cursor;
+    private final QueueDelivery source;
     private long delayedOffset = -1;
     private long checkedOffset = -1;
     private @Nullable Future<?> delay;
 
-    RetriedCopies(SessionDelivery session, Cursor cursor) {
+    RetriedCopies(SessionDelivery session, QueueDelivery source) {
         this.session = session;
-        this.cursor = cursor;
-    }
-
-    /** Whether the next copy waits. The cursor is scheduled when it need not any more. */
-    boolean areWaiting() {
-        return delay != null;
+        this.source = source;
     }
 
     /** Whether a copy must wait. Those from before the client connected again need not. */
     boolean mustWait(StoredMessage copy) {
         if (delayedOffset != copy.offset()) {
             delayedOffset = copy.offset();
-            boolean isOld = cursor.subscription.mayBeOfAbsence(copy, cursor.broker());
+            boolean isOld = source.subscription.mayBeOfAbsence(copy, source.broker());
             Duration left = isOld ? Duration.ZERO : session.ackTimeouts.retryDelay(copy);
             if (!left.isZero()) {
                 delay = session.loop.schedule(left, () -> {
                     delay = null;
-                    session.ready(cursor);
+                    source.onReady();
                 });
             }
         }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
 import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Fingerprint;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -43,6 +45,12 @@ public final class SessionDelivery {
     final SessionOutput output;
     private final int maxInflight;
     final List<QueueSubscription> subscriptions = new ArrayList<>(2);
+    /** The subscriptions without that to the retry queue, whose messages have delays and no order. */
+    private final List<QueueSubscription> ordered = new ArrayList<>(2);
+    /** One for each broker that has had messages. */
+    private List<QueueMerge> merges = List.of();
+
+    private List<KnownMessagesWait> waits = List.of();
     private @Nullable Inflight inflight;
     private @Nullable RetainedSender retained;
     private @Nullable SourceScheduler sources;
@@ -169,8 +177,11 @@ public final class SessionDelivery {
      */
     public QueueSubscription resume(QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
         QueueSubscription subscription = new QueueSubscription(this, queue, from, absence, granted);
-        loop.attach(subscription);
         subscriptions.add(subscription);
+        if (!queue.equals(ackTimeouts.queue())) {
+            ordered.add(subscription);
+        }
+        loop.attach(subscription);
         return subscription;
     }
 
@@ -179,9 +190,74 @@ public final class SessionDelivery {
         if (subscriptions.remove(subscription)) {
             loop.detach(subscription);
             subscription.close();
+            ordered.remove(subscription);
             if (retained != null) {
                 retained.stop(subscription);
             }
+            mergeAgain();
+        }
+    }
+
+    QueueMerge mergeOf(QueueSubscription subscription, String broker) {
+        if (!ordered.contains(subscription)) {
+            return new QueueMerge(this, broker, List.of(subscription));
+        }
+        for (QueueMerge merge : merges) {
+            if (merge.broker.equals(broker)) {
+                return merge;
+            }
+        }
+        merges = new ArrayList<>(merges);
+        merges.add(new QueueMerge(this, broker, ordered));
+        return merges.get(merges.size() - 1);
+    }
+
+    /** Messages may have waited for a queue that turns out to have none. */
+    void mergeAgain() {
+        merges.forEach(this::unblock);
+        if (!waits.isEmpty()) {
+            PortCall.execute(loop.executor, () -> PortCall.run(this::endWaits, channel));
+        }
+    }
+
+    /**
+     * The other subscriptions that get a message, if the client is sent one copy for all of them [MQTT-3.3.5-1]. A client
+     * of MQTT 5.0 gets a copy with the options of each.
+     */
+    List<QueueSubscription> overlapping(QueueSubscription subscription, StoredMessage stored, String broker) {
+        List<QueueSubscription> others = List.of();
+        for (int i = 0; i < ordered.size() && subscription.hasFilter() && !packets.areMqtt5(); i++) {
+            QueueSubscription other = ordered.get(i);
+            if (other != subscription && other.includes(stored, broker)) {
+                others = others.isEmpty() ? new ArrayList<>(2) : others;
+                others.add(other);
+            }
+        }
+        return others;
+    }
+
+    /**
+     * Runs a task when the messages that the gateway knows now are sent, or the client takes no further ones, or after a
+     * short time. It does not run if the session ends before.
+     */
+    public void afterKnownMessages(Runnable task) {
+        KnownMessagesWait wait = new KnownMessagesWait(loop.queues.recentPoint(), task);
+        if (isOver(wait)) {
+            task.run();
+        } else if (!closed) {
+            waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait)).toList();
+            wait.start(loop, channel);
+        }
+    }
+
+    private boolean isOver(KnownMessagesWait wait) {
+        return !closed && (windowRoom() == 0 || !channel.isWritable() || (!output.isWaiting() && wait.isReached(ordered)));
+    }
+
+    private void endWaits() {
+        if (!waits.isEmpty()) {
+            waits.stream().filter(this::isOver).toList().forEach(KnownMessagesWait::end);
+            waits = waits.stream().filter(each -> !each.isOver()).toList();
         }
     }
 
@@ -206,6 +282,9 @@ public final class SessionDelivery {
             subscription.close();
         }
         subscriptions.clear();
+        ordered.clear();
+        merges.forEach(QueueMerge::close);
+        waits.forEach(KnownMessagesWait::cancel);
         shared.close();
         sources = null;
         ackTimeouts.close();
@@ -292,15 +371,23 @@ public final class SessionDelivery {
 
     /** A source may have messages to deliver. */
     void ready(MessageSource source) {
-        if (closed) {
-            return;
+        if (!closed && sources().add(source)) {
+            schedule();
         }
+    }
+
+    /** A source may have messages to deliver that do not need the in-flight window. */
+    void unblock(MessageSource source) {
+        if (!closed && sources().unblock(source)) {
+            schedule();
+        }
+    }
+
+    private SourceScheduler sources() {
         if (sources == null) {
             sources = new SourceScheduler(loop.meters.windowsFull);
         }
-        if (sources.add(source)) {
-            schedule();
-        }
+        return sources;
     }
 
     private void schedule() {
@@ -336,12 +423,17 @@ public final class SessionDelivery {
             }
         }
         int delivered = MESSAGES_PER_BATCH - left;
-        output.record(this::schedule);
+        output.record(this::afterOutput);
         if (delivered > 0) {
             channel.flush();
         }
-        schedule();
+        afterOutput();
         return delivered;
+    }
+
+    private void afterOutput() {
+        schedule();
+        endWaits();
     }
 
     /** Whether a message may be sent that must stay in memory until it is acknowledged. */
@@ -355,16 +447,16 @@ public final class SessionDelivery {
     }
 
     /** Delivers a message of a light queue. */
-    void deliver(StoredMessage stored, Qos qos, Cursor cursor) {
+    void deliver(StoredMessage stored, Qos qos, QueueDelivery source) {
         Message message = stored.message();
-        int packetId = qos == Qos.AT_MOST_ONCE ? 0 : addInflight(qos, cursor.sourceOf(stored));
-        progressed(cursor);
-        write(message, qos, packets.live(stored, qos, packetId, cursor));
+        int packetId = qos == Qos.AT_MOST_ONCE ? 0 : addInflight(qos, source.sourceOf(stored));
+        progressed(source);
+        write(message, qos, packets.live(stored, qos, packetId, source));
     }
 
-    void progressed(Cursor cursor) {
+    void progressed(QueueDelivery source) {
         if (writer != null) {
-            writer.progressed(cursor);
+            writer.progressed(source);
         }
     }
 

@@ -34,6 +34,14 @@ final class SourceScheduler {
         return true;
     }
 
+    /** Like {@link #add}, also for a source that waits for the window: it may have messages that do not need it. */
+    boolean unblock(MessageSource source) {
+        if (source.scheduled && source.stopReason == StopReason.WINDOW_FULL && blocked.remove(source)) {
+            source.scheduled = false;
+        }
+        return add(source);
+    }
+
     /** Schedules a source again after it has delivered, unless it is idle. */
     void reschedule(MessageSource source) {
         if (source.stopReason == StopReason.YIELDED) {

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * first and then reads the retained messages. If storing fails, later subscribers see the message and present ones do
  * not, until its publisher sends it again.
  *
- * <p>Messages of one client to one topic keep their order: they wait while an earlier one is being retained. The
+ * <p>Messages of one client keep their order: they wait while an earlier one is being retained. The
  * {@link MessageStore} keeps the order of the others. Safe for any thread, but the calls for one client must come from
  * one thread at a time.
  */
@@ -52,12 +52,12 @@ final class PublishStore {
     private final Counter willSuperseded;
     private final Counter falseFigures;
     private final boolean hasStatistics;
-    /** The last message of each client and topic that waits for a retained message. */
+    /** The last message of each client that waits for a retained message. */
     final Map<OrderKey, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
 
-    record OrderKey(@Nullable ClientId publisher, TopicName topic) {
+    record OrderKey(@Nullable ClientId publisher, @Nullable TopicName topic) {
         static OrderKey of(Message message) {
-            return new OrderKey(message.publisher(), message.topic());
+            return new OrderKey(message.publisher(), message.publisher() == null ? message.topic() : null);
         }
     }
 

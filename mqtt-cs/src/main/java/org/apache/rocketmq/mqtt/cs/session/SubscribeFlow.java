@@ -108,6 +108,7 @@ final class SubscribeFlow {
                 subscription.delivery = session.delivery.resume(queue, from, absence, qos);
                 subscription.delivery.grant(subscription.wanted);
                 session.node.meters().subscriptions.up();
+                subscription.delivery.awaitRoute();
                 addMissingRoute(subscription);
             }
         });
@@ -126,6 +127,9 @@ final class SubscribeFlow {
     /** @return false if the subscription has ended meanwhile */
     private boolean routeAdded(SubscriptionState subscription) {
         subscription.routed = true;
+        if (subscription.delivery != null) {
+            subscription.delivery.routed();
+        }
         if (subscription.ended) {
             removeRoute(subscription);
         }

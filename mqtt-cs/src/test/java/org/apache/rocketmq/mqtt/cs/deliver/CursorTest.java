@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The test controls the window, the answers and the gaps of the queue. */
@@ -43,14 +44,18 @@ final class CursorTest {
             loopThatStandsStill.eventLoop());
     private final SessionDelivery session = new SessionDelivery(loop, channel, new ClientId("c"), null);
     private final HandMade queue = new HandMade();
-    private final Cursor cursor = new Cursor(
-            session,
-            new QueueSubscription(session, QUEUE, new StartPoint(Map.of("b", 1_000L)), null, Qos.AT_LEAST_ONCE),
-            queue);
+    private final QueueSubscription subscription =
+            session.subscribe(QUEUE, new StartPoint(Map.of("b", 1_000L)), Qos.AT_LEAST_ONCE);
+    private final QueueDelivery cursor = subscription.at("b");
+    private final QueueMerge merge = session.mergeOf(subscription, "b");
+
+    @BeforeEach
+    void start() {
+        subscription.messagesArrived(queue);
+    }
 
     @AfterEach
     void close() {
-        cursor.close();
         session.close();
         loop.close();
         channel.flush();
@@ -115,19 +120,19 @@ final class CursorTest {
     void reportsThePositionBehindTheLastSentMessage() {
         assertThat(cursor.sentUpTo()).isEqualTo(-1);
         queue.setWindow(0, 5, Qos.AT_LEAST_ONCE);
-        assertThat(cursor.deliver(3)).isEqualTo(3);
+        assertThat(merge.deliver(3)).isEqualTo(3);
         assertThat(cursor.sentUpTo()).isEqualTo(1_003);
-        assertThat(cursor.deliver(10)).isEqualTo(2);
+        assertThat(merge.deliver(10)).isEqualTo(2);
         assertThat(cursor.sentUpTo()).isEqualTo(1_005);
     }
 
     @Test
     void deliversNoMoreThanTheGivenNumber() {
         queue.setWindow(0, 5, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(3)).isEqualTo(3);
-        assertThat(cursor.stopReason).isEqualTo(MessageSource.StopReason.YIELDED);
-        assertThat(cursor.deliver(3)).isEqualTo(2);
-        assertThat(cursor.stopReason).isEqualTo(MessageSource.StopReason.IDLE);
+        assertThat(merge.deliver(3)).isEqualTo(3);
+        assertThat(merge.stopReason).isEqualTo(MessageSource.StopReason.YIELDED);
+        assertThat(merge.deliver(3)).isEqualTo(2);
+        assertThat(merge.stopReason).isEqualTo(MessageSource.StopReason.IDLE);
     }
 
     @Test
@@ -140,25 +145,25 @@ final class CursorTest {
                                 new StoredMessage(at(2).message(), 2, 1_000, 0)),
                         10,
                         Long.MAX_VALUE);
-        assertThat(cursor.deliver(10)).isEqualTo(1);
+        assertThat(merge.deliver(10)).isEqualTo(1);
     }
 
     @Test
     void waitsForItsOffsetIfTheWindowHasNotReachedIt() {
         queue.located = new CompletableFuture<>();
         queue.setWindow(0, 3, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(10)).isZero();
+        assertThat(merge.deliver(10)).isZero();
         queue.located.complete(7L);
-        assertThat(cursor.deliver(10)).isZero();
+        assertThat(merge.deliver(10)).isZero();
         assertThat(fakes.meters.count("mqtt_cursor_resets")).isZero();
     }
 
     @Test
     void missesNothingAfterTheBrokerHasLostItsQueue() {
         queue.setWindow(0, 3, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(10)).isEqualTo(3);
+        assertThat(merge.deliver(10)).isEqualTo(3);
         queue.window = MessageWindow.emptyAt(0, 1).append(secondEra(5), 5, Long.MAX_VALUE);
-        assertThat(cursor.deliver(10)).isEqualTo(5);
+        assertThat(merge.deliver(10)).isEqualTo(5);
         assertThat(queue.locatedFrom).as("behind what was delivered").isEqualTo(1_003);
         assertThat(cursor.sentUpTo()).isEqualTo(9_005);
         assertThat(fakes.meters.count("mqtt_cursor_resets")).isEqualTo(1);
@@ -167,12 +172,12 @@ final class CursorTest {
     @Test
     void dropsFetchedMessagesAfterTheBrokerHasLostItsQueue() {
         queue.setWindow(0, 1, Qos.AT_MOST_ONCE);
-        cursor.deliver(10);
+        merge.deliver(10);
         queue.setWindow(5, 5, Qos.AT_MOST_ONCE);
-        cursor.deliver(10);
+        merge.deliver(10);
         queue.window = MessageWindow.emptyAt(0, 1).append(secondEra(2), 2, Long.MAX_VALUE);
         queue.fetched.complete(new SharedQueue.Slice(messages(1, 4, Qos.AT_MOST_ONCE), 5));
-        assertThat(cursor.deliver(100)).isEqualTo(2);
+        assertThat(merge.deliver(100)).isEqualTo(2);
     }
 
     /** Offset n has log position 9000 + n, after all messages of the earlier queue. */
@@ -185,23 +190,23 @@ final class CursorTest {
     @Test
     void looksUpItsOffsetOnce() {
         queue.located = new CompletableFuture<>();
-        cursor.deliver(10);
-        cursor.deliver(10);
+        merge.deliver(10);
+        merge.deliver(10);
         queue.located.complete(0L);
         queue.setWindow(0, 2, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(10)).isEqualTo(2);
+        assertThat(merge.deliver(10)).isEqualTo(2);
     }
 
     @Test
     void continuesFromFetchedMessagesToTheWindowWithoutGapOrRepetition() {
         queue.setWindow(0, 1, Qos.AT_MOST_ONCE);
-        cursor.deliver(10);
+        merge.deliver(10);
         queue.setWindow(5, 5, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(10)).isZero();
+        assertThat(merge.deliver(10)).isZero();
         assertThat(queue.fetchedFrom).isEqualTo(1);
         // The store has newer messages than the window. Messages that both have come from the window.
         queue.fetched.complete(new SharedQueue.Slice(messages(1, 20, Qos.AT_MOST_ONCE), 21));
-        assertThat(cursor.deliver(100)).isEqualTo(9);
+        assertThat(merge.deliver(100)).isEqualTo(9);
         assertThat(cursor.sentUpTo()).isEqualTo(1_010);
         assertThat(fakes.meters.discarded("expired_at_broker")).isZero();
     }
@@ -209,9 +214,9 @@ final class CursorTest {
     @Test
     void countsMissingMessages() {
         queue.setWindow(10, 1, Qos.AT_MOST_ONCE);
-        assertThat(cursor.deliver(10)).isZero();
+        assertThat(merge.deliver(10)).isZero();
         queue.fetched.complete(new SharedQueue.Slice(List.of(at(2), at(3), at(6)), 9));
-        assertThat(cursor.deliver(10)).isEqualTo(3);
+        assertThat(merge.deliver(10)).isEqualTo(3);
         assertThat(cursor.sentUpTo()).isEqualTo(1_007);
         assertThat(fakes.meters.discarded("expired_at_broker")).isEqualTo(2 + 2 + 2);
     }
@@ -219,10 +224,10 @@ final class CursorTest {
     @Test
     void ignoresAnswersAfterTheEnd() {
         queue.setWindow(10, 1, Qos.AT_MOST_ONCE);
-        cursor.deliver(10);
-        cursor.close();
+        merge.deliver(10);
+        session.unsubscribe(subscription);
         queue.fetched.complete(new SharedQueue.Slice(messages(0, 3, Qos.AT_MOST_ONCE), 3));
-        assertThat(cursor.deliver(10)).isZero();
+        assertThat(merge.deliver(10)).isZero();
         assertThat(fakes.meters.gauge("mqtt_cursors_behind")).isZero();
     }
 }

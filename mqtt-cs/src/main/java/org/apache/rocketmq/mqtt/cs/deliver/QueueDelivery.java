@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.List;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what becomes of the messages of one subscription at one broker: sent, omitted or withheld. A {@link Cursor}
+ * finds them, and a {@link QueueMerge} says when it is their turn. Event loop only; ends with the subscription.
+ */
+final class QueueDelivery implements QueueProgress, Cursor.Listener {
+
+    private final SessionDelivery session;
+    final QueueSubscription subscription;
+    private final String broker;
+    private final QueueMerge merge;
+    private final SentAhead sentAhead = new SentAhead();
+
+    /** Null until the queue has messages at the broker. */
+    private @Nullable Cursor cursor;
+    /** Null except in a retry queue. */
+    private @Nullable RetriedCopies copies;
+
+    private @Nullable OmissionReporter omissions;
+
+    /** The queue cannot be read, and the others do not wait for it. */
+    private boolean isUnreadable;
+
+    enum Result {
+        SENT,
+        SKIPPED,
+        /** The message waits for its retry delay. */
+        DELAYED,
+        WINDOW_FULL
+    }
+
+    QueueDelivery(SessionDelivery session, QueueSubscription subscription, String broker, QueueMerge merge) {
+        this.session = session;
+        this.subscription = subscription;
+        this.broker = broker;
+        this.merge = merge;
+    }
+
+    @Override
+    public QueueName queue() {
+        return subscription.queue;
+    }
+
+    @Override
+    public String broker() {
+        return broker;
+    }
+
+    @Override
+    public long sentUpTo() {
+        return cursor == null ? -1 : cursor.sentUpTo();
+    }
+
+    public List<Long> sentAhead() {
+        return sentAhead.toList();
+    }
+
+    /** The client has got the message at a log position in another way. */
+    void sentAlready(long position) {
+        if (position >= sentUpTo()) {
+            sentAhead.add(position);
+        }
+    }
+
+    long backlog() {
+        return cursor == null ? 0 : cursor.backlog();
+    }
+
+    Delivery.Queued sourceOf(StoredMessage message) {
+        return new Delivery.Queued(queue(), broker, message.offset(), message.commitLogOffset());
+    }
+
+    void messagesArrived(SharedQueue queue) {
+        if (cursor == null) {
+            cursor = new Cursor(session.loop, session.channel, queue, subscription.from.at(broker), sentAhead, this);
+        }
+        cursor.use(queue);
+        onReady();
+    }
+
+    @Override
+    public void onReady() {
+        // Also moves a session that must wait behind the messages that it got from memory: they are no backlog.
+        boolean waitsForWindow = merge.stopReason != MessageSource.StopReason.IDLE && session.windowRoom() == 0 && needsWindow();
+        if (merge.stopReason != MessageSource.StopReason.IDLE) {
+            StoredMessage unused = peek();
+            rest();
+        }
+        if (waitsForWindow) {
+            session.ready(merge);
+        } else {
+            session.unblock(merge);
+        }
+    }
+
+    @Override
+    public void onMoved() {
+        session.progressed(this);
+    }
+
+    /** See {@link Cursor#nextPosition}. */
+    long nextPosition() {
+        isUnreadable = isUnreadable && peek() == null;
+        if (isUnreadable) {
+            return Cursor.NONE;
+        }
+        return Math.min(cursor == null ? subscription.expectedFrom(broker) : cursor.nextPosition(), subscription.unroutedFrom(broker));
+    }
+
+    @Nullable
+    StoredMessage peek() {
+        return cursor == null ? null : cursor.peek();
+    }
+
+    /** The other queues stop waiting for this one until it has a message. Returns false if it has one, or expects none. */
+    boolean giveUpWaiting() {
+        boolean isStuck = peek() == null && nextPosition() != Cursor.NONE;
+        isUnreadable |= isStuck;
+        return isStuck;
+    }
+
+    /** Whether the next message needs room in the in-flight window, or must be fetched and may need it. */
+    boolean needsWindow() {
+        StoredMessage next = peek();
+        return next == null
+                ? cursor != null && cursor.needsFetch() && subscription.granted != Qos.AT_MOST_ONCE
+                : qosOf(next) != Qos.AT_MOST_ONCE;
+    }
+
+    /** Whether messages of QoS 0 may follow that will be delivered. */
+    boolean mayHaveAtMostOnce() {
+        return cursor != null && cursor.mayHaveAtMostOnce(subscription.presentSince(broker));
+    }
+
+    boolean isReading() {
+        return cursor != null && cursor.isReading();
+    }
+
+    /**
+     * Starts to fetch the next messages if the cursor is behind the window.
+     *
+     * @param isDue false if other queues come first: then only the position of the next message is needed
+     * @return whether a request was made
+     */
+    boolean fetch(boolean isDue) {
+        if (cursor == null || peek() != null || !cursor.needsFetch() || (!isDue && cursor.hasSeenNext())) {
+            return false;
+        }
+        int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : session.windowRoom();
+        if (room > 0) {
+            cursor.fetch(room, session.output.writableBytes());
+        }
+        return room > 0;
+    }
+
+    void rest() {
+        if (cursor != null) {
+            cursor.rest();
+        }
+    }
+
+    /** [MQTT-3.8.4-6] */
+    private Qos qosOf(StoredMessage stored) {
+        Qos granted = subscription.granted;
+        for (QueueSubscription other : session.overlapping(subscription, stored, broker)) {
+            granted = other.granted.level() > granted.level() ? other.granted : granted; // [MQTT-3.3.5-1]
+        }
+        return stored.message().qos().min(granted);
+    }
+
+    /** @param next the result of the last {@link #peek} */
+    Result deliver(StoredMessage next) {
+        Cursor source = Objects.requireNonNull(cursor);
+        Qos qos = qosOf(next);
+        Omission omission = subscription.omission(next, qos, broker);
+        if (omission != null) {
+            omit(source, next, omission);
+            return Result.SKIPPED;
+        }
+        if (next.attempts() > 0 && copies().mustWait(next)) {
+            return Result.DELAYED;
+        }
+        if (next.attempts() > 0 && copies().isAcknowledged(next)) {
+            session.loop.meters.acknowledgedCopies.increment();
+            source.advance(next);
+            return Result.SKIPPED;
+        }
+        if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
+            return Result.WINDOW_FULL;
+        }
+        if (source.isEarly()) {
+            session.loop.meters.early.increment();
+        }
+        source.advance(next);
+        subscription.deliveredLive(next.message());
+        for (QueueSubscription other : session.overlapping(subscription, next, broker)) {
+            other.deliveredLive(next.message());
+            other.at(broker).sentAlready(next.commitLogOffset());
+        }
+        session.deliver(next, qos, this);
+        return Result.SENT;
+    }
+
+    private RetriedCopies copies() {
+        if (copies == null) {
+            copies = new RetriedCopies(session, this);
+        }
+        return copies;
+    }
+
+    private void omit(Cursor source, StoredMessage message, Omission why) {
+        if (why == Omission.STORED_WHILE_AWAY) {
+            subscription.missed(message, broker);
+        } else {
+            omissions = omissions == null ? new OmissionReporter(session.packets, this) : omissions;
+            omissions.report(message, why, source.isEarly());
+        }
+        boolean unused = message.attempts() > 0 && copies().isAcknowledged(message); // the copy has been read
+        source.advance(message);
+        if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
+            session.progressed(this);
+        }
+    }
+
+    void close() {
+        if (cursor != null) {
+            cursor.close();
+        }
+        if (copies != null) {
+            copies.close();
+        }
+        merge.remove(this);
+    }
+}

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
+import static org.apache.rocketmq.mqtt.cs.Bytes.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.InMemoryQueue;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A session with several filters gets the messages of each publisher in order, and each of them once. */
+final class OrderAcrossQueuesTest {
+
+    private static final int WINDOW = 4;
+    private static final List<String> FILTERS = List.of("a", "b", "c/#", "c/1");
+    private static final List<String> TOPICS = List.of("a", "b", "c/1", "c/2");
+    private static final Pattern PUBLISH = Pattern.compile("PUBLISH q(\\d)(?: id=(\\d+))?( dup)? \\S+ (\\d+)");
+
+    private final FakePorts fakes = new FakePorts(1, 8);
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+        s.maxInflight = WINDOW;
+        s.retryAfter = Duration.ofDays(1);
+    }));
+    private TestClient client = connect();
+
+    @AfterEach
+    void close() {
+        gateway.close();
+    }
+
+    private TestClient connect() {
+        TestClient connected = gateway.open();
+        connected.send(Bytes.connect("MQTT", 4, 0, 0, text("c")));
+        return connected;
+    }
+
+    private static Message message(String topic, Object payload, int qos) {
+        return new Message(new TopicName(topic), Payload.ofUtf8(payload.toString()), Qos.of(qos), false, null);
+    }
+
+    private InMemoryQueue queue(String filter) {
+        return fakes.store.queue(fakes.store.queueOf(new TopicFilter(filter)));
+    }
+
+    private long logEnd() {
+        return fakes.store.recentPoint().at("broker-0");
+    }
+
+    private void read(String filter, int most) {
+        queue(filter).read(most);
+        fakes.store.notifyListeners(queue(filter));
+        gateway.run();
+    }
+
+    /** Stores a message that the gateway knows of, but must read. */
+    private void announce(String topic, String payload) {
+        long position = logEnd();
+        fakes.store.setReadsAtOnce(false);
+        fakes.store.append(message(topic, payload, 0));
+        queue(topic).announce(position, null);
+    }
+
+    @Test
+    void mergesTheBacklogsOfSeveralFilters_MQTT_4_6_0_5() {
+        client.subscribe("a", 1);
+        client.subscribe("b", 1);
+        client.drop();
+        List<String> sent = IntStream.range(0, 50).mapToObj(Integer::toString).toList();
+        sent.forEach(number -> gateway.store(number.hashCode() % 3 == 0 ? "a" : "b", number, 1));
+        client = connect();
+        List<String> received = new ArrayList<>(client.payloads());
+        for (int id = 1; id <= sent.size(); id++) {
+            client.send(pubAck(id));
+            received.addAll(client.payloads());
+        }
+        assertThat(received).isEqualTo(sent);
+    }
+
+    @Test
+    void waitsForAnEarlierMessageThatIsNotReadYet() {
+        client.subscribe("a", 0);
+        client.subscribe("b", 0);
+        announce("a", "first");
+        announce("b", "second");
+        read("b", 1);
+        assertThat(client.payloads()).isEmpty();
+        read("a", 1);
+        assertThat(client.payloads()).containsExactly("first", "second");
+    }
+
+    @Test
+    void stopsWaitingForAQueueThatCannotBeRead() {
+        client.subscribe("a", 0);
+        client.subscribe("b", 0);
+        announce("a", "first");
+        announce("b", "second");
+        read("b", 1);
+        gateway.pass(QueueMerge.LONGEST_WAIT);
+        assertThat(client.payloads()).containsExactly("second");
+        assertThat(gateway.count("mqtt_order_given_up")).isEqualTo(1);
+        read("a", 1);
+        assertThat(client.payloads()).containsExactly("first");
+    }
+
+    @Test
+    void stopsWaitingForAQueueWhenItsSubscriptionEnds() {
+        client.subscribe("a", 0);
+        client.subscribe("b", 0);
+        announce("a", "first");
+        announce("b", "second");
+        read("b", 1);
+        client.send(Bytes.unsubscribe(2, "a"));
+        gateway.pass(KnownMessagesWait.LONGEST);
+        assertThat(client.payloads()).containsExactly("second");
+    }
+
+    @Test
+    void sendsQos0WhileAnotherFilterWaitsForTheWindow() {
+        client.subscribe("a", 1);
+        client.subscribe("b", 1);
+        IntStream.range(0, 50).forEach(number -> gateway.store("a", "waits", 1));
+        assertThat(client.payloads()).hasSize(WINDOW);
+        gateway.store("b", "urgent", 0);
+        assertThat(client.payloads()).containsExactly("urgent");
+    }
+
+    @Test
+    void sendsOneCopyWithTheHighestQosForOverlappingFilters_MQTT_3_3_5_1() {
+        client.subscribe("c/#", 0);
+        client.subscribe("c/1", 1);
+        gateway.store("c/1", "both", 1);
+        gateway.store("c/2", "one", 1);
+        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 c/1 both", "PUBLISH q0 c/2 one");
+    }
+
+    @Test
+    void continuesInTheMiddleOfABurstAfterAReconnect() {
+        client.subscribe("c/#", 1);
+        fakes.store.appendTogether(IntStream.range(0, 6).mapToObj(i -> message("c/" + i, i, 1)).toList());
+        gateway.run();
+        assertThat(gateway.describe("c").connection().behind()).isEqualTo(2);
+        client.send(pubAck(1));
+        client.drop();
+        client = connect();
+        client.send(pubAck(2));
+        assertThat(client.received())
+                .containsExactly("CONNACK 0 present", "PUBLISH q1 id=2 dup c/1 1", "PUBLISH q1 id=3 dup c/2 2",
+                        "PUBLISH q1 id=4 dup c/3 3", "PUBLISH q1 id=5 dup c/4 4", "PUBLISH q1 id=6 c/5 5");
+    }
+
+    /** Publishers store single messages and bursts, which are announced and read in any order that a gateway allows. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void keepsTheOrderOfEachPublisherAndQos_MQTT_4_6_0_5(long seed) {
+        FILTERS.forEach(filter -> client.subscribe(filter, 1));
+        TOPICS.forEach(topic -> gateway.store(topic, "creates", 0));
+        client.ignore();
+        fakes.store.setReadsAtOnce(false);
+        Simulation simulation = new Simulation(new Random(seed), seed % 2 == 0);
+        for (int i = 0; i < 5_000; i++) {
+            simulation.step();
+        }
+        simulation.finish();
+        assertThat(gateway.count("mqtt_deliver_from_memory")).isPositive();
+        assertThat(gateway.count("mqtt_order_given_up")).isZero();
+    }
+
+    private final class Simulation {
+
+        private final Random random;
+        private final boolean reconnects;
+        /** For each publisher, the announcement that must precede its next message. */
+        private final Map<Integer, Runnable> unannounced = new HashMap<>();
+        /** The publisher and QoS of each message, by its number. */
+        private final List<String> streams = new ArrayList<>();
+
+        private final Map<String, Integer> latest = new HashMap<>();
+        private final Set<Integer> received = new HashSet<>();
+        private final Map<Integer, Integer> unacknowledged = new LinkedHashMap<>();
+
+        Simulation(Random random, boolean reconnects) {
+            this.random = random;
+            this.reconnects = reconnects;
+        }
+
+        void step() {
+            int kind = random.nextInt(100);
+            String filter = FILTERS.get(random.nextInt(FILTERS.size()));
+            if (kind < 20) {
+                publish(random.nextInt(3), kind == 0 ? 6 : 1);
+            } else if (kind < 45) {
+                announceLast(random.nextInt(3));
+            } else if (kind < 60) {
+                read(filter, 1 + random.nextInt(6));
+            } else if (kind < 92) {
+                acknowledge();
+            } else if (kind < 95) {
+                client.setWritable(random.nextInt(3) > 0);
+            } else if (kind < 99) {
+                queue(filter).forgetRead();
+            } else if (reconnects) {
+                client.drop();
+                client = connect();
+            }
+            receive();
+        }
+
+        private void publish(int publisher, int count) {
+            announceLast(publisher);
+            List<Message> messages = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                int qos = reconnects || random.nextBoolean() ? 1 : 0; // QoS 0 is not kept between connections
+                messages.add(message(TOPICS.get(random.nextInt(TOPICS.size())), streams.size(), qos));
+                streams.add(publisher + " " + qos);
+            }
+            long position = logEnd() + count - 1;
+            Content content = count == 1 && random.nextInt(10) > 0 ? new Content(messages.get(0), 0) : null;
+            List<String> filters = FILTERS.stream()
+                    .filter(each -> messages.stream().anyMatch(one -> new TopicFilter(each).matches(one.topic())))
+                    .toList();
+            unannounced.put(publisher, () -> filters.forEach(each -> {
+                queue(each).announce(position, content);
+                fakes.store.notifyListeners(queue(each));
+            }));
+            if (count == 1) {
+                fakes.store.append(messages.get(0));
+            } else {
+                fakes.store.appendTogether(messages);
+                announceLast(publisher); // a reader that finds a burst announces it to the other queues
+            }
+        }
+
+        private void announceLast(int publisher) {
+            Runnable announcement = unannounced.remove(publisher);
+            if (announcement != null) {
+                announcement.run();
+                gateway.run();
+            }
+        }
+
+        private void acknowledge() {
+            unacknowledged.keySet().stream().findFirst().ifPresent(id -> {
+                unacknowledged.remove(id);
+                client.send(pubAck(id));
+            });
+        }
+
+        private void receive() {
+            for (String packet : client.received()) {
+                Matcher publish = PUBLISH.matcher(packet);
+                if (!publish.matches()) {
+                    continue;
+                }
+                int number = Integer.parseInt(publish.group(4));
+                Integer before = publish.group(2) == null ? null : unacknowledged.put(Integer.valueOf(publish.group(2)), number);
+                if (publish.group(3) != null) {
+                    assertThat(before).as("the unacknowledged message of %s", packet).isEqualTo(number);
+                } else {
+                    assertThat(received.add(number)).as("%s is new", packet).isTrue();
+                    assertThat(latest.getOrDefault(streams.get(number), -1)).as("before %s", packet).isLessThan(number);
+                    latest.put(streams.get(number), number);
+                }
+            }
+        }
+
+        void finish() {
+            client.setWritable(true);
+            List.copyOf(unannounced.keySet()).forEach(this::announceLast);
+            FILTERS.forEach(filter -> read(filter, Integer.MAX_VALUE));
+            for (receive(); !unacknowledged.isEmpty(); receive()) {
+                acknowledge();
+            }
+            assertThat(received).hasSameSizeAs(streams);
+        }
+    }
+}
