@@ -49,6 +49,7 @@ public final class InMemoryQueue implements SharedQueue {
     /** Adds one entry that refers to several messages. */
     synchronized void appendParts(List<StoredMessage> parts, long commitLogOffset) {
         log.add(StoredMessage.ofParts(log.size(), commitLogOffset, System.currentTimeMillis(), parts));
+        parts.stream().filter(part -> part.message().qos() == Qos.AT_MOST_ONCE).forEach(part -> latestAtMostOnce = part.commitLogOffset());
     }
 
     /** Adds the next messages of the broker to the window. */

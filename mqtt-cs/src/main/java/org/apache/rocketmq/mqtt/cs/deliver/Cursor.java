@@ -135,9 +135,11 @@ final class Cursor {
         return Math.max(startPosition, sentUpTo);
     }
 
-    /** Whether a message of QoS 0 may follow, at or after a log position. */
-    boolean mayHaveAtMostOnce(long position) {
-        return queue.latestAtMostOnce() >= Math.max(position, lowestPosition());
+    /** Like {@link #nextPosition}, if only messages of QoS 0 from a log position on count. */
+    long nextPositionAtMostOnce(long position) {
+        long unread = queue.unreadFrom();
+        long lowest = Math.max(position, lowestPosition());
+        return queue.latestAtMostOnce() >= lowest ? nextPosition() : Math.max(unread, lowest);
     }
 
     /** The next message; null if there is none, or if it {@linkplain #needsFetch must be fetched} or is being read. */

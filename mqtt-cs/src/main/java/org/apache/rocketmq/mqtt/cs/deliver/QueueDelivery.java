@@ -93,17 +93,12 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onReady() {
-        // Also moves a session that must wait behind the messages that it got from memory: they are no backlog.
-        boolean waitsForWindow = merge.stopReason != MessageSource.StopReason.IDLE && session.windowRoom() == 0 && needsWindow();
         if (merge.stopReason != MessageSource.StopReason.IDLE) {
+            // A session that must wait still passes the messages that it got from memory: they are no backlog.
             StoredMessage unused = peek();
             rest();
         }
-        if (waitsForWindow) {
-            session.ready(merge);
-        } else {
-            session.unblock(merge);
-        }
+        session.ready(merge);
     }
 
     @Override
@@ -140,9 +135,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 : qosOf(next) != Qos.AT_MOST_ONCE;
     }
 
-    /** Whether messages of QoS 0 may follow that will be delivered. */
-    boolean mayHaveAtMostOnce() {
-        return cursor != null && cursor.mayHaveAtMostOnce(subscription.presentSince(broker));
+    /** Like {@link #nextPosition}, for the messages of QoS 0 behind one that {@linkplain #needsWindow waits}. */
+    long nextPositionAtMostOnce() {
+        return Objects.requireNonNull(cursor).nextPositionAtMostOnce(subscription.presentSince(broker));
     }
 
     boolean isReading() {

@@ -111,8 +111,7 @@ final class QueueMerge extends MessageSource {
 
     /** Messages of QoS 0 overtake those that wait for the window, but not others of QoS 0. */
     private long positionOf(QueueDelivery delivery) {
-        boolean isOvertaken = isWindowFull && delivery.needsWindow() && !delivery.mayHaveAtMostOnce();
-        return isOvertaken ? Cursor.NONE : delivery.nextPosition();
+        return isWindowFull && delivery.needsWindow() ? delivery.nextPositionAtMostOnce() : delivery.nextPosition();
     }
 
     private boolean isAnyBlocked() {

@@ -214,7 +214,7 @@ public final class SessionDelivery {
 
     /** Messages may have waited for a queue that turns out to have none. */
     void mergeAgain() {
-        merges.forEach(this::unblock);
+        merges.forEach(this::ready);
         if (!waits.isEmpty()) {
             PortCall.execute(loop.executor, () -> PortCall.run(this::endWaits, channel));
         }
@@ -371,23 +371,15 @@ public final class SessionDelivery {
 
     /** A source may have messages to deliver. */
     void ready(MessageSource source) {
-        if (!closed && sources().add(source)) {
-            schedule();
+        if (closed) {
+            return;
         }
-    }
-
-    /** A source may have messages to deliver that do not need the in-flight window. */
-    void unblock(MessageSource source) {
-        if (!closed && sources().unblock(source)) {
-            schedule();
-        }
-    }
-
-    private SourceScheduler sources() {
         if (sources == null) {
             sources = new SourceScheduler(loop.meters.windowsFull);
         }
-        return sources;
+        if (sources.add(source)) {
+            schedule();
+        }
     }
 
     private void schedule() {

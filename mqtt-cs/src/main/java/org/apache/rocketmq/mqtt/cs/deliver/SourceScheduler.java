@@ -18,28 +18,25 @@ final class SourceScheduler {
 
     private final Counter windowsFull;
     private boolean preferBlocked;
+    private boolean isWindowFull;
 
     /** @param windowsFull counts how often a full window stops the delivery */
     SourceScheduler(Counter windowsFull) {
         this.windowsFull = windowsFull;
     }
 
-    /** @return false if the source is scheduled already */
+    /**
+     * Also takes a source that waits for the window: its new messages may not need it.
+     *
+     * @return false if the source is scheduled already
+     */
     boolean add(MessageSource source) {
-        if (source.scheduled) {
+        if (source.scheduled && !(source.stopReason == StopReason.WINDOW_FULL && blocked.remove(source))) {
             return false;
         }
         source.scheduled = true;
         ready.add(source);
         return true;
-    }
-
-    /** Like {@link #add}, also for a source that waits for the window: it may have messages that do not need it. */
-    boolean unblock(MessageSource source) {
-        if (source.scheduled && source.stopReason == StopReason.WINDOW_FULL && blocked.remove(source)) {
-            source.scheduled = false;
-        }
-        return add(source);
     }
 
     /** Schedules a source again after it has delivered, unless it is idle. */
@@ -48,7 +45,8 @@ final class SourceScheduler {
             add(source);
         } else if (source.stopReason == StopReason.WINDOW_FULL && !source.scheduled) {
             source.scheduled = true;
-            if (blocked.isEmpty()) {
+            if (!isWindowFull) {
+isWindowFull = true;
                 windowsFull.increment();
             }
             blocked.add(source);
@@ -77,6 +75,7 @@ final class SourceScheduler {
     MessageSource next(boolean windowHasRoom) {
         boolean fromBlocked = !blocked.isEmpty() && windowHasRoom && (preferBlocked || ready.isEmpty());
         preferBlocked = !fromBlocked;
+        isWindowFull &= !windowHasRoom;
         MessageSource next = fromBlocked ? blocked.poll() : ready.poll();
         if (next != null) {
             next.scheduled = false;
