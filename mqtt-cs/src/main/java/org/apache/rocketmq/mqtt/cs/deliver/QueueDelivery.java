@@ -64,6 +64,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return cursor == null ? -1 : cursor.sentUpTo();
     }
 
+    @Override
     public List<Long> sentAhead() {
         return sentAhead.toList();
     }
@@ -203,7 +204,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         subscription.deliveredLive(next.message());
         for (QueueSubscription other : session.overlapping(subscription, next, broker)) {
             other.deliveredLive(next.message());
-            other.at(broker).sentAlready(next.commitLogOffset());
+            QueueDelivery overlap = other.at(broker);
+            overlap.sentAlready(next.commitLogOffset());
+            session.progressed(overlap);
         }
         session.deliver(next, qos, this);
         return Result.SENT;

@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -140,6 +141,13 @@ public final class SessionDelivery {
             resending = false;
             schedule();
         });
+    }
+
+    /** The resumed subscriptions skip the messages that earlier connections were sent beyond their positions. */
+    public void skipSent(SessionState state) {
+        for (QueueSubscription subscription : ordered) {
+            state.sentAhead(subscription.queue).forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
+        }
     }
 
     /** Continues to read the client's retry queue. */

@@ -65,6 +65,7 @@ final class SessionStart {
         session.publishes.resume(state.received());
         session.delivery.resume(directQueue, startOfDirectQueue(state), absence, Qos.EXACTLY_ONCE);
         session.subscriptions.resume(state, now, absence);
+        session.delivery.skipSent(state);
         session.delivery.resume(state.inflight()); // with the options of the subscriptions
         StartPoint retries = state.positions().get(queues.retryQueueOf(session.client.id()));
         if (retries != null) {

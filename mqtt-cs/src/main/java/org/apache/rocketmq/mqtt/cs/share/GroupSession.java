@@ -199,6 +199,7 @@ final class GroupSession extends ChannelDuplexHandler {
         StartPoint now = queues.recentPoint();
         listener.ready(this, state.inflight().stream().map(Delivery::source).collect(Collectors.toSet()));
         started.resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE);
+        started.skipSent(state);
         started.resume(state.inflight());
     }
 

@@ -10,7 +10,6 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -104,9 +103,7 @@ final class PublishConformanceTest {
         subscriber.subscribe("a/+", 1);
         subscriber.subscribe("a/#", 2);
         gateway.store("a/b", "m", 2);
-        List<String> received = subscriber.received();
-        assertThat(received).hasSize(2).anyMatch(told -> told.startsWith("PUBLISH q2 "));
-        assertThat(received).anyMatch(told -> told.startsWith("PUBLISH q1 "));
+        assertThat(subscriber.received()).containsExactly("PUBLISH q2 id=1 a/b m");
     }
 
     @ParameterizedTest

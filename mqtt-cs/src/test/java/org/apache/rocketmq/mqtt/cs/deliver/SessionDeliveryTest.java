@@ -77,11 +77,11 @@ final class SessionDeliveryTest {
     }
 
     @Test
-    void deliversOneCopyForEachMatchingFilter() {
+    void deliversOneCopyForAllMatchingFilters() {
         client.subscribe("a/b", 0);
         client.send(subscribe(2, "a/+", 0));
         gateway.store("a/b", "m", 0);
-        assertThat(client.received()).containsExactly("SUBACK 2 [0]", "PUBLISH q0 a/b m", "PUBLISH q0 a/b m");
+        assertThat(client.received()).containsExactly("SUBACK 2 [0]", "PUBLISH q0 a/b m");
     }
 
     @Test
