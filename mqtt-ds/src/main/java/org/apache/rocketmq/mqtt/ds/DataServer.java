@@ -44,6 +44,7 @@ import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.lmq.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.lmq.LmqRetryStore;
 import org.apache.rocketmq.mqtt.ds.lmq.MissedMessageSweep;
+import org.apache.rocketmq.mqtt.ds.lmq.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.lmq.SubscribedQueues;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
@@ -107,7 +108,8 @@ public final class DataServer implements AutoCloseable {
                 Set.copyOf(ownTopics()),
                 meters);
         QueueDirectory queues = new QueueDirectory(routes);
-        subscribedQueues = new SubscribedQueues(settings, cluster, this::startReading, scheduler, meters);
+        RecentBursts bursts = new RecentBursts();
+        subscribedQueues = new SubscribedQueues(settings, cluster, bursts, this::startReading, scheduler, meters);
         cluster.listen(subscribedQueues);
         interestedNodes = new InterestedNodes(routes);
         arrivals = new ArrivalExchange(
@@ -125,7 +127,7 @@ public final class DataServer implements AutoCloseable {
         store = new LmqMessageStore(
                 settings,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues),
+                new LmqMessageStore.Directories(parents, topics, queues, bursts),
                 scheduler,
                 pauses,
                 arrivals,

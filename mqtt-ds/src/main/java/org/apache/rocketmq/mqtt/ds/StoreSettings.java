@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
  * @param refreshInterval how often to ask the name server for brokers and topics
  * @param awaitSlave whether to acknowledge a message only when a slave has it, too
  * @param deliverFromMemory whether subscribers get messages before they are read back from the broker
+ * @param brokerChoice which messages are stored on the same broker
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -46,7 +47,7 @@ public record StoreSettings(
         Duration sweepInterval,
         Duration refreshInterval,
         boolean awaitSlave,
-        boolean deliverFromMemory) {
+        boolean deliverFromMemory, BrokerChoice brokerChoice) {
 
     /** Bytes of a message. Brokers close the shared connection if a frame, with 32 KB of properties, is too large. */
     public static final int LARGEST_MESSAGE =
@@ -68,6 +69,11 @@ public record StoreSettings(
         atLeast("sweepInterval in ms", sweepInterval.toMillis(), 1);
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
     }
+
+    /** With the default choice of brokers. */
+    public StoreSettings(List<String> nameServers, ClusterAccess access, String defaultParentTopic, String dispatchTopic, String retryTopic, String notifyRetryTopic, Set<String> reservedTopics, boolean autoCreateTopics, int topicQueues, Set<String> feedTopics, Duration sendTimeout, Duration storeTimeout, Duration pullHold, long windowMemory, long pendingMemory, Duration sweepInterval, Duration refreshInterval, boolean awaitSlave, boolean deliverFromMemory) {
+ this(nameServers, access, defaultParentTopic, dispatchTopic, retryTopic, notifyRetryTopic, reservedTopics, autoCreateTopics, topicQueues, feedTopics, sendTimeout, storeTimeout, pullHold, windowMemory, pendingMemory, sweepInterval, refreshInterval, awaitSlave, deliverFromMemory, BrokerChoice.FIRST_LEVEL);
+}
 
     private static void atLeast(String name, long value, long least) {
         if (value < least) {

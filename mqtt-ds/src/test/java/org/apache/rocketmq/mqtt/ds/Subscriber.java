@@ -96,6 +96,10 @@ final class Subscriber implements AutoCloseable {
     }
 
     private void keep(SharedQueue queue, StoredMessage message) {
+        if (!message.parts().isEmpty()) {
+            message.parts().forEach(part -> keep(queue, part));
+            return;
+        }
         if (message.commitLogOffset()
                 >= from.marks().values().stream()
                         .mapToLong(Long::longValue)

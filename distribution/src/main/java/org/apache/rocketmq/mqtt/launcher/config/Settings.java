@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.apache.rocketmq.mqtt.ds.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
@@ -207,7 +208,12 @@ public record Settings(
                 checked.get(ClusterKeys.SWEEP_INTERVAL),
                 checked.get(RocketMqKeys.REFRESH_INTERVAL),
                 checked.get(RocketMqKeys.WAIT_FOR_SLAVE),
-                checked.get(RocketMqKeys.DELIVER_FROM_MEMORY));
+                checked.get(RocketMqKeys.DELIVER_FROM_MEMORY),
+                switch (checked.get(RocketMqKeys.BROKER_BY)) {
+                    case "publisher" -> BrokerChoice.PUBLISHER;
+                    case "topic" -> BrokerChoice.TOPIC;
+                    default -> BrokerChoice.FIRST_LEVEL;
+                });
     }
 
     private static ConnectSettings connect(Validation checked, List<Listener> listeners) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 
 /**
  * Finds the queue offset for a log position: messages have the same order in a consume queue as in the commit log. Goes
@@ -64,7 +65,7 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
                 // Expired messages are before all others.
                 return offset < pulled.min() || pulled.next() > offset ? mark : Broker.NOWHERE;
             }
-            return queue.broker().positionOf(pulled.messages().get(0).getCommitLogOffset()) + 1;
+            return queue.broker().positionOf(Reference.lastOffsetOf(pulled.messages().get(0))) + 1;
         });
     }
 }

@@ -95,13 +95,15 @@ public final class SendCalls {
                     Category.RETRY, broker + " answered with " + ids.length + " ids (expected: " + count + ")");
         }
         List<SendResponse> responses = new ArrayList<>(count);
+        String first = response.getExtFields().get("queueOffset");
         for (String id : ids) {
-            responses.add(new SendResponse(result, positionOf(broker, id), ""));
+            long queueOffset = first == null ? -1 : Long.parseLong(first) + responses.size();
+            responses.add(new SendResponse(result, positionOf(broker, id), queueOffset, ""));
         }
         return responses;
     }
 
-    /** Reads the only field that is needed: RocketMQ would create the whole header by reflection. */
+    /** Reads one field: RocketMQ would create the whole header by reflection. */
     private static String[] idsIn(RemotingCommand response) {
         Map<String, String> fields = response.getExtFields();
         String ids = fields == null ? null : fields.get("msgId");

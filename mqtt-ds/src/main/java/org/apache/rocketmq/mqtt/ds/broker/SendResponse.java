@@ -5,8 +5,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 
-/** A broker's response to a send. The log position is -1 if it is not known or the message is not stored. */
-public record SendResponse(SendResult result, long position, String detail) {
+/** A broker's response to a send. Log position and queue offset are -1 if they are not known or the message is not stored. */
+public record SendResponse(SendResult result, long position, long queueOffset, String detail) {
+
+    public SendResponse(SendResult result, long position, String detail) {
+        this(result, position, -1, detail);
+    }
 
     /** Brokers tell the largest body only in the text of a refusal. */
     private static final Pattern BODY_LIMIT = Pattern.compile("body length limit (\\d{1,9})B");

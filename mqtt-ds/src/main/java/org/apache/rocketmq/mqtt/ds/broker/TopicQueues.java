@@ -23,14 +23,19 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
      * light queues, and reported the end of their commit log.
      */
     public @Nullable QueueAddress home(int hash) {
+        return home(hash, hash);
+    }
+
+    /** The same with one hash that selects the broker, and another that selects its queue. */
+    public @Nullable QueueAddress home(int brokerHash, int queueHash) {
         Broker best = null;
         for (QueueAddress queue : writable) {
             Broker each = queue.broker();
-            if (best == null || (each != best && isBetter(each, best, hash))) {
+            if (best == null || (each != best && isBetter(each, best, brokerHash))) {
                 best = each;
             }
         }
-        return best == null ? null : queueAt(best, hash);
+        return best == null ? null : queueAt(best, queueHash);
     }
 
     private static boolean isBetter(Broker broker, Broker than, int hash) {

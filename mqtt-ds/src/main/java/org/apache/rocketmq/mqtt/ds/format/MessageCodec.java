@@ -287,7 +287,7 @@ public final class MessageCodec {
     }
 
     /** The number; -1 if it is negative, above the limit or no number, such as "null" in the offsets of brokers. */
-    private static long numberIn(String text, long max) {
+    static long numberIn(String text, long max) {
         try {
             long number = Long.parseLong(text);
             return number >= 0 && number <= max ? number : -1;

@@ -55,6 +55,12 @@ public final class MessageProperties {
      */
     public static final String PROPERTIES_IN_BODY = "mqttPropertiesInBody";
 
+    /** Set by gateways on a message of a burst: the id of the {@link Reference} that adds it to light queues. */
+    public static final String REFERENCE = "mqttReference";
+
+    /** Marks a {@link Reference}: the number of its messages. */
+    static final String REFERENCE_SIZE = "mqttReferenceSize";
+
     /** In a client's retry queue: how often the message was sent to the client before. */
     public static final String ATTEMPTS = "retryTimes";
 

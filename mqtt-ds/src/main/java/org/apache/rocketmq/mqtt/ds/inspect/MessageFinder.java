@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 
 /**
  * Finds messages by id: the parent topic, a dot, and the unique key. Brokers keep an index of unique keys within each
@@ -75,7 +76,39 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
     private CompletionStage<Optional<Found>> read(Broker broker, long position) {
         return cluster.calls()
                 .messageAt(broker, position)
-                .thenApply(stored -> stored.flatMap(each -> found(each, broker, position)));
+                .thenCompose(stored -> {
+                    Optional<Found> found = stored.flatMap(each -> found(each, broker, position));
+                    String reference = stored.map(Reference::idIn).orElse(null);
+                    return found.isEmpty() || reference == null
+                            ? CompletableFuture.completedStage(found)
+                            : referenced(found.get(), broker, reference).thenApply(Optional::of);
+                });
+    }
+
+    /** A message of a burst has its light queues, and its position in them, from its reference. */
+    private CompletionStage<Found> referenced(Found original, Broker broker, String id) {
+        KeyIndex index = cluster.calls().keys();
+        CompletionStage<Optional<Long>> search = broker.hasMaster()
+                ? index.find(broker, Reference.topicOf(id), Reference.keyOf(id))
+                : index.findAtSlave(broker, Reference.topicOf(id), Reference.keyOf(id));
+        return search.thenCompose(position -> position.isEmpty()
+                ? CompletableFuture.completedStage(original)
+                : cluster.calls().messageAt(broker, position.get()).thenApply(stored -> stored.map(Reference::decode)
+                        .map(reference -> seenThrough(reference, position.get(), original))
+                        .orElse(original)));
+    }
+
+    private static Found seenThrough(Reference reference, long position, Found original) {
+        int number = reference.numberOf(Broker.uncounted(original.position()));
+        if (number < 0) {
+            return original;
+        }
+        Set<QueueName> queues = reference.queues().keySet().stream()
+                .filter(name -> reference.includes(name, number))
+                .map(MessageCodec::queueName)
+                .filter(Objects::nonNull)
+                .collect(Collectors.toSet());
+        return new Found(original.message(), original.broker(), position + number, original.storedAtMillis(), queues, true);
     }
 
     private static Optional<Found> found(MessageExt stored, Broker broker, long position) {

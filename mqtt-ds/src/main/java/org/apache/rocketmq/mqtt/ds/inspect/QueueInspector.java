@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -20,17 +21,25 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
 
-/** Counts the messages in light queues. Offsets have no gaps, so a count is the difference of two. Any thread. */
+/**
+ * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
+ * that is a {@link Reference} has several messages: the first entries are counted, and the others estimated from them. Any
+ * thread.
+ */
 public record QueueInspector(Cluster cluster) implements StoredQueues {
 
     /** Bytes of the payloads that are read from one queue. The oldest messages are left out. */
     private static final long MOST_BYTES = 8 << 20;
 
     private static final int PULLED_IN_SEARCH = 16;
+    private static final int COUNTED_ENTRIES = 32;
 
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
@@ -60,8 +69,7 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                 .run()
                 .thenCompose(found -> found.isAtEnd()
                         ? CompletableFuture.completedStage(Waiting.NONE)
-                        : storedAt(queue, found.offset())
-                                .thenApply(at -> new Waiting(found.end() - found.offset(), at)));
+                        : count(queue, found.offset(), found.end() - found.offset(), position, Long.MAX_VALUE));
     }
 
     @Override
@@ -74,19 +82,33 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return BrokerQuestion.ask(
                 known,
                 () -> offsetOf(address, from)
-                        .thenCombine(offsetOf(address, end), (first, last) -> Math.max(0, last - first)));
+                        .thenCombine(offsetOf(address, end), (first, last) -> count(address, first, Math.max(0, last - first), from, end))
+                        .thenCompose(counted -> counted.thenApply(Waiting::messages)));
     }
 
     private CompletionStage<Long> offsetOf(QueueAddress queue, long position) {
         return new QueueOffsetSearch(cluster.calls(), queue, position).run().thenApply(QueueOffsetSearch.Found::offset);
     }
 
-    private CompletionStage<Long> storedAt(QueueAddress queue, long offset) {
+    /** Counts the messages between two log positions, which are in so many entries, and in a part of the next. */
+    private CompletionStage<Waiting> count(QueueAddress queue, long offset, long entries, long from, long end) {
         return cluster.calls()
-                .pull(queue, PullFilter.ALL, offset, 1, 0)
-                .thenApply(pulled -> pulled.messages().isEmpty()
-                        ? 0L
-                        : pulled.messages().get(0).getStoreTimestamp());
+                .pull(queue, PullFilter.ALL, offset, (int) Math.min(entries + 1, COUNTED_ENTRIES), 0)
+                .thenApply(pulled -> {
+                    List<MessageExt> read = pulled.messages();
+                    if (read.isEmpty()) {
+                        return new Waiting(entries, 0);
+                    }
+                    int counted = (int) Math.min(read.size(), end == Long.MAX_VALUE ? entries : entries + 1);
+                    long messages = 0;
+                    for (MessageExt stored : read.subList(0, counted)) {
+                        long position = queue.broker().positionOf(stored.getCommitLogOffset());
+                        Reference reference = Reference.decode(stored);
+                        List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.topic());
+                        messages += numbers.stream().filter(number -> position + number >= from && position + number < end).count();
+                    }
+                    return new Waiting(counted >= entries ? messages : messages * entries / counted, read.get(0).getStoreTimestamp());
+                });
     }
 
     @Override
@@ -159,7 +181,8 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     private CompletionStage<Recent> latest(QueueAddress queue, int most) {
         return cluster.calls().maxOffsetIfExists(queue).thenCompose(end -> {
             long last = end.orElse(0L);
-            return read(queue, Math.max(0, last - most), last, new ArrayList<>(), last <= most);
+            return read(queue, Math.max(0, last - most), last, new ArrayList<>(), last <= most)
+                    .thenApply(all -> all.entries().size() <= most ? all : new Recent(all.entries().subList(0, most), false));
         });
     }
 
@@ -177,23 +200,48 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return cluster.calls()
                 .pull(queue, PullFilter.ALL, from, (int) (end - from), 0)
                 .thenCompose(pulled -> {
+                    CompletionStage<Void> added = CompletableFuture.completedStage(null);
                     for (MessageExt stored : pulled.messages()) {
-                        Message message = MessageCodec.decode(stored);
-                        if (message != null) {
-                            found.add(new Entry(
-                                    MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
-                                    message,
-                                    queue.broker().name(),
-                                    stored.getStoreTimestamp(),
-                                    stored.getUserProperty(MessageProperties.DEAD_REASON),
-                                    queue.broker().positionOf(stored.getCommitLogOffset())));
-                        }
+                        added = added.thenCombine(entriesOf(queue, stored), (done, entries) -> {
+                            found.addAll(entries);
+                            return null;
+                        });
                     }
-                    int size = found.size();
-                    leaveOutOldest(found);
-                    boolean hasAll = found.size() == size && (isComplete || pulled.min() >= from);
-                    return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
+                    return added.thenCompose(done -> {
+                        int size = found.size();
+                        leaveOutOldest(found);
+                        boolean hasAll = found.size() == size && (isComplete || pulled.min() >= from);
+                        return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
+                    });
                 });
+    }
+
+    /** The message itself, or those of the queue that it refers to. */
+    private CompletionStage<List<Entry>> entriesOf(QueueAddress queue, MessageExt stored) {
+        long position = queue.broker().positionOf(stored.getCommitLogOffset());
+        Reference reference = Reference.decode(stored);
+        if (reference == null) {
+            return CompletableFuture.completedStage(entryOf(queue, stored, position).toList());
+        }
+        List<Integer> numbers = reference.numbersIn(queue.topic());
+        return new ReferencedMessages(cluster.calls(), queue.broker())
+                .read(numbers.stream().map(reference.targets()::get).toList())
+                .thenApply(read -> numbers.stream()
+                        .flatMap(number -> entryOf(queue, ReferencedMessages.messageOf(reference, number, read), position + number))
+                        .toList());
+    }
+
+    private static Stream<Entry> entryOf(QueueAddress queue, @Nullable MessageExt stored, long position) {
+        Message message = stored == null ? null : MessageCodec.decode(stored);
+        return stored == null || message == null
+                ? Stream.empty()
+                : Stream.of(new Entry(
+                        MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
+                        message,
+                        queue.broker().name(),
+                        stored.getStoreTimestamp(),
+                        stored.getUserProperty(MessageProperties.DEAD_REASON),
+                        position));
     }
 
     private static void leaveOutOldest(List<Entry> found) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -21,6 +22,19 @@ public interface ArrivalListener {
 
     default void onArrival(QueueName queue, Broker broker, long position, Source source) {
         onArrival(queue, broker, position, null, source);
+    }
+
+    /**
+     * Completes when the other gateways have handled the arrivals so far, or are not likely to answer; never fails. Null
+     * if there is nothing to wait for.
+     */
+    default @Nullable CompletionStage<Void> whenKnownToPeers() {
+        return null;
+    }
+
+    /** Whether all gateways can read a reference in a light queue. */
+    default boolean allReadReferences() {
+        return false;
     }
 
     enum Source {

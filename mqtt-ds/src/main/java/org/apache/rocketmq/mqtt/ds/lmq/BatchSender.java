@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores messages without light queues. Messages that arrive while a queue has {@value #MOST_REQUESTS} requests in
@@ -28,23 +30,92 @@ final class BatchSender {
     private final long timeoutMillis;
     private final Map<QueueAddress, Lane> lanes = new ConcurrentHashMap<>();
 
+    /** The messages that a thread sends during {@link #sendTogether}. */
+    @SuppressWarnings("ThreadLocalUsage") // one for each gateway, and empty between the calls
+    private final ThreadLocal<@Nullable Map<QueueAddress, List<Group>>> collected = new ThreadLocal<>();
+
     BatchSender(SendCalls calls, long timeoutMillis) {
         this.calls = calls;
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Sends messages in one request: the broker stores all of them in this order, or none. */
-    CompletionStage<List<SendResponse>> sendNow(QueueAddress queue, List<Content> messages) {
+    /**
+     * Sends messages in one request, perhaps with those of others: the broker stores all of them in this order, or none.
+     *
+     * @param mayWait whether they may wait for earlier requests
+     */
+    CompletionStage<List<SendResponse>> send(QueueAddress queue, List<Content> messages, long bytes, boolean mayWait) {
+        Map<QueueAddress, List<Group>> together = collected.get();
+        if (together == null && !mayWait) {
+            return request(queue, messages);
+        }
+        Group group = new Group(messages, bytes, new CompletableFuture<>());
+        if (together == null) {
+            lanes.computeIfAbsent(queue, Lane::new).add(group);
+        } else {
+            together.computeIfAbsent(queue, first -> new ArrayList<>()).add(group);
+        }
+        return group.responses;
+    }
+
+    /** Runs a task, and then sends the messages that it has passed to {@link #send} in as few requests as possible. */
+    void sendTogether(Runnable task) {
+        Map<QueueAddress, List<Group>> outer = collected.get();
+        Map<QueueAddress, List<Group>> together = new HashMap<>();
+        collected.set(together);
+        try {
+            task.run();
+        } finally {
+            collected.set(outer);
+            together.forEach((queue, groups) -> {
+                ArrayDeque<Group> unsent = new ArrayDeque<>(groups);
+                while (!unsent.isEmpty()) {
+                    List<Group> next = takeBatch(queue, unsent);
+                    requestFor(queue, next).whenComplete((responses, fault) -> complete(next, responses, fault));
+                }
+            });
+        }
+    }
+
+    private CompletionStage<List<SendResponse>> request(QueueAddress queue, List<Content> messages) {
         return messages.size() == 1
                 ? calls.send(queue, messages.get(0), timeoutMillis).thenApply(List::of)
                 : calls.sendBatch(queue, messages, timeoutMillis);
     }
 
-    /** The same, perhaps with messages of others, and after earlier requests. */
-    CompletionStage<List<SendResponse>> send(QueueAddress queue, List<Content> messages, long bytes) {
-        Group group = new Group(messages, bytes, new CompletableFuture<>());
-        lanes.computeIfAbsent(queue, Lane::new).add(group);
-        return group.responses;
+    private CompletionStage<List<SendResponse>> requestFor(QueueAddress queue, List<Group> groups) {
+        List<Content> messages = groups.stream().flatMap(group -> group.messages.stream()).toList();
+        // in a stage, to handle exceptions, too
+        return CompletableFuture.completedStage(messages).thenCompose(all -> request(queue, all));
+    }
+
+    private static void complete(List<Group> groups, List<SendResponse> responses, @Nullable Throwable fault) {
+        int from = 0;
+        for (Group group : groups) {
+            if (fault == null) {
+                group.responses.complete(responses.subList(from, from + group.messages.size()));
+            } else {
+                group.responses.completeExceptionally(fault);
+            }
+            from += group.messages.size();
+        }
+    }
+
+    /** Removes the first groups, as many as fit one request. */
+    private static List<Group> takeBatch(QueueAddress queue, ArrayDeque<Group> waiting) {
+        List<Group> groups = new ArrayList<>();
+        int count = 0;
+        long bytes = 0;
+        long mostBytes = queue.broker().capabilities().sends().largestBatch();
+        for (Group group = waiting.peekFirst(); group != null; group = waiting.peekFirst()) {
+            count += group.messages.size();
+            bytes += group.bytes;
+            if (!groups.isEmpty() && (count > MOST_MESSAGES || bytes > mostBytes)) {
+                break;
+            }
+            groups.add(waiting.removeFirst());
+        }
+        return groups;
     }
 
     private record Group(List<Content> messages, long bytes, CompletableFuture<List<SendResponse>> responses) {}
@@ -72,24 +143,12 @@ final class BatchSender {
             if (groups.isEmpty()) {
                 return;
             }
-            List<Content> messages =
-                    groups.stream().flatMap(group -> group.messages.stream()).toList();
-            CompletionStage<List<SendResponse>> sent = CompletableFuture.completedStage(messages)
-                    .thenCompose(all -> sendNow(queue, all)); // in a stage, to handle exceptions, too
-            sent.whenComplete((responses, fault) -> {
+            requestFor(queue, groups).whenComplete((responses, fault) -> {
                 List<Group> unsent = answered(fault == null);
                 sendWaiting();
-                if (fault != null) {
-                    groups.forEach(group -> group.responses.completeExceptionally(fault));
-                    unsent.forEach(group -> group.responses.completeExceptionally(
-                            BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
-                    return;
-                }
-                int from = 0;
-                for (Group group : groups) {
-                    group.responses.complete(responses.subList(from, from + group.messages.size()));
-                    from += group.messages.size();
-                }
+                complete(groups, responses, fault);
+                unsent.forEach(group -> group.responses.completeExceptionally(
+                        BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
             });
         }
 
@@ -103,23 +162,11 @@ final class BatchSender {
 
         /** The groups of the next request; none if it has to wait. */
         private synchronized List<Group> next() {
-            List<Group> groups = new ArrayList<>();
             if (requests == MOST_REQUESTS || waiting.isEmpty()) {
-                return groups;
-            }
-            int count = 0;
-            long bytes = 0;
-            long mostBytes = queue.broker().capabilities().sends().largestBatch();
-            for (Group group = waiting.peekFirst(); group != null; group = waiting.peekFirst()) {
-                count += group.messages.size();
-                bytes += group.bytes;
-                if (!groups.isEmpty() && (count > MOST_MESSAGES || bytes > mostBytes)) {
-                    break;
-                }
-                groups.add(waiting.removeFirst());
+                return List.of();
             }
             requests++;
-            return groups;
+            return takeBatch(queue, waiting);
         }
     }
 }

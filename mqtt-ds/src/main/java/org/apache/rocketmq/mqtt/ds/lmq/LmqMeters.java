@@ -15,6 +15,7 @@ final class LmqMeters {
     final Meters.Counter pullsReplaced;
     final Meters.Counter arrivalsNotFound;
     final Meters.Counter undecodable;
+    final Meters.Counter expired;
     final Meters.Counter copiesSkipped;
     final Meters.Counter displaced;
     final Meters.Counter offsetResets;
@@ -30,6 +31,7 @@ final class LmqMeters {
         pullFailures = meters.counter("mqtt_pull_failures");
         pullsReplaced = meters.counter("mqtt_pulls_given_up");
         arrivalsNotFound = meters.counter("mqtt_arrivals_not_found");
+        expired = meters.discard("expired_at_broker");
         undecodable = meters.discard("undecodable");
         copiesSkipped = meters.counter("mqtt_copies_skipped");
         displaced = meters.discard("displaced_by_copy");

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +34,6 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored) {
     private static final int BATCH = 200;
     private static final int MOST = 10_000;
     private static final Payload BODY = Payload.of(new byte[] {0});
-
-    /** Not a valid topic name, so gateways that do not know fillers skip them, too. */
-    private static final String NO_TOPIC = "#";
 
     /** @param count number of messages that the broker would drop */
     void store(QueueAddress queue, long count) {
@@ -74,12 +72,12 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored) {
         Map<String, String> properties = new LinkedHashMap<>();
         properties.put(MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID());
         properties.put(MessageProperties.GATEWAY, "1");
-        properties.put(MessageProperties.TOPIC, NO_TOPIC);
+        properties.put(MessageProperties.TOPIC, Reference.NO_TOPIC);
         properties.put(MessageProperties.DISPATCH_LIST, queue);
         return properties;
     }
 
     static boolean isFiller(MessageExt stored) {
-        return MessageCodec.isFromGateway(stored) && NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC));
+        return MessageCodec.isFromGateway(stored) && Reference.NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC)) && Reference.sizeOf(stored) == 0;
     }
 }

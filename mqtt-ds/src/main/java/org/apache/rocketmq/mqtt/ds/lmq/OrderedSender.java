@@ -107,7 +107,7 @@ final class OrderedSender {
         CompletionStage<TopicQueues> queues =
                 known == null ? context.topics().resolve(key.parent()) : CompletableFuture.completedStage(known);
         queues.thenApply(found -> {
-                    QueueAddress home = attempts.home(found);
+                    QueueAddress home = attempts.home(found, oldest);
                     List<Outgoing> together = together(oldest, home);
                     return new Flight(together, attempts.start(together, found, home));
                 })

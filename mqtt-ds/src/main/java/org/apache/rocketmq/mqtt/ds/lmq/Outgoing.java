@@ -26,8 +26,22 @@ final class Outgoing {
         }
     }
 
-    /** @param position in the commit log, see {@link Broker#positionOf} */
-    record Stored(Broker broker, long position) {}
+    /**
+     * @param position in the commit log, see {@link Broker#positionOf}
+     * @param queue null if a search found the message
+     * @param queueOffset -1 if it is not known
+     */
+    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset) {
+
+        /** A message that a search found. */
+        Stored(Broker broker, long position) {
+            this(broker, position, null, -1);
+        }
+
+        boolean wasFound() {
+            return queue == null;
+        }
+    }
 
     /** @param startedAt on the clock of {@link PauseDetector} */
     record Search(long startedAt, CompletionStage<Optional<Stored>> result) {}
@@ -41,6 +55,7 @@ final class Outgoing {
     private final long deadlineNanos;
     private final long weight;
 
+    private @Nullable Broker onlyBroker; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
 
     // Owned by the sender while this is its oldest message:
@@ -82,6 +97,22 @@ final class Outgoing {
     /** Whether another gateway or an earlier run may have stored the message, and no search for it has started. */
     boolean needsSearch() {
         return mayBeStored && earlySearch == null;
+    }
+
+    /** Whether another gateway or an earlier run may have stored the message. */
+    boolean mayBeStored() {
+        return mayBeStored;
+    }
+
+    /** The message is useless at any other broker. To be called before it is added to its sender. */
+    void bindTo(Broker broker) {
+        onlyBroker = broker;
+    }
+
+    /** Null if any broker will do. */
+    @Nullable
+    Broker onlyBroker() {
+        return onlyBroker;
     }
 
     /** To be called before the message is added to its sender. */

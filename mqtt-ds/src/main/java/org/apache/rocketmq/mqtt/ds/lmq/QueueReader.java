@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -14,38 +16,103 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
-record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers) {
+record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers, RecentBursts bursts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
     /** @param first offset of the first message; above the requested offset if messages there have expired */
-    record ReadResult(PullResponse response, long first, List<StoredMessage> messages) {}
+    record ReadResult(PullResponse response, long first, List<StoredMessage> messages) {
 
+        /** Whether the queue had no further messages. */
+        boolean isAtEnd() {
+            return first + messages.size() >= response.max();
+        }
+    }
+
+    /** @param max messages, including those that references name; the first entry may name more */
     CompletionStage<ReadResult> read(long offset, int max, long holdMillis) {
-        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis).thenApply(response -> {
+        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis).thenCompose(response -> {
             int count = response.messages().size();
             // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
             long first = count == 0 ? offset : Math.max(offset, response.next() - count);
             List<StoredMessage> messages = new ArrayList<>(count);
-            long at = first;
+            List<Unresolved> references = new ArrayList<>(0);
             long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
-            for (MessageExt stored : response.messages()) {
+            for (int total = 0; messages.size() < count && (total < max || references.isEmpty()); ) {
+                MessageExt stored = response.messages().get(messages.size());
+                long at = first + messages.size();
                 lag = lagAfter(stored, at, lag);
-                long position = queue.broker().positionOf(stored.getCommitLogOffset());
-                messages.add(decode(stored, at++, position));
+                long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
+                Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
+                if (reference == null) {
+                    messages.add(decode(stored, at, position));
+                    total++;
+                } else {
+                    List<Integer> numbers = reference.numbersIn(queue.topic());
+                    references.add(new Unresolved(messages.size(), reference, numbers));
+                    messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
+                    total += numbers.size();
+                }
                 queue.broker().sawMessageAt(position);
             }
-            if (lag > 0 && at == response.max() && queue.broker().takesMessages()) {
+            if (lag > 0 && first + messages.size() == response.max() && queue.broker().takesMessages()) {
                 fillers.store(queue, lag);
             }
-            return new ReadResult(response, first, messages);
+            return resolve(references, messages).thenApply(resolved -> new ReadResult(response, first, messages));
         });
+    }
+
+    /** @param index of the reference among the entries that were read */
+    private record Unresolved(int index, Reference reference, List<Integer> numbers) {}
+
+    /** Replaces the entries of references by entries with their messages. */
+    private CompletionStage<Void> resolve(List<Unresolved> references, List<StoredMessage> entries) {
+        List<Unresolved> unknown = new ArrayList<>(0);
+        List<Reference.Target> targets = new ArrayList<>(0);
+        for (Unresolved each : references) {
+            List<Message> known = bursts.find(each.reference.id(), queue.broker());
+            if (known != null && known.size() == each.reference.targets().size()) {
+                replace(each, entries, known::get);
+            } else {
+                unknown.add(each);
+                each.numbers.forEach(number -> targets.add(each.reference.targets().get(number)));
+            }
+        }
+        if (unknown.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return new ReferencedMessages(calls, queue.broker()).read(targets).thenAccept(read -> {
+            for (Unresolved each : unknown) {
+                replace(each, entries, number -> {
+                    MessageExt stored = ReferencedMessages.messageOf(each.reference, number, read);
+                    return stored == null ? null : MessageCodec.decode(stored);
+                });
+            }
+        });
+    }
+
+    private void replace(Unresolved unresolved, List<StoredMessage> entries, IntFunction<@Nullable Message> messages) {
+        StoredMessage entry = entries.get(unresolved.index);
+        long firstPosition = entry.commitLogOffset() - (unresolved.reference.targets().size() - 1);
+        List<StoredMessage> parts = new ArrayList<>(unresolved.numbers.size());
+        for (int number : unresolved.numbers) {
+            Message message = messages.apply(number);
+            if (message == null) {
+                meters.expired.increment();
+            } else {
+                parts.add(new StoredMessage(message, -1L - number, firstPosition + number, entry.storedAtMillis()));
+            }
+        }
+        entries.set(unresolved.index, StoredMessage.ofParts(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis(), parts));
     }
 
     /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
@@ -101,11 +168,27 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
 
     /** Reads one message by its log position, which stays valid when the offsets of the queue change. */
     CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
+        if (offset < 0) {
+            return readPart((int) (-1 - offset), position);
+        }
         return calls.messageAt(queue.broker(), position)
                 .thenApply(found -> found.filter(
                                 stored -> MessageCodec.queueNames(stored).contains(queue.topic()))
                         .map(stored -> decode(stored, offset, position))
                         .filter(StoredMessage::isDeliverable));
+    }
+
+    private CompletionStage<Optional<StoredMessage>> readPart(int number, long position) {
+        return calls.messageAt(queue.broker(), position - number).thenCompose(found -> {
+            Reference reference = found.map(Reference::decode).orElse(null);
+            if (reference == null || !reference.numbersIn(queue.topic()).contains(number)) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            long last = position - number + reference.targets().size() - 1;
+            List<StoredMessage> entry = new ArrayList<>(List.of(StoredMessage.undeliverable(0, last, found.orElseThrow().getStoreTimestamp())));
+            return resolve(List.of(new Unresolved(0, reference, List.of(number))), entry)
+                    .thenApply(resolved -> entry.get(0).parts().stream().findFirst());
+        });
     }
 
     /** Offsets are valid within one log generation of the broker. */

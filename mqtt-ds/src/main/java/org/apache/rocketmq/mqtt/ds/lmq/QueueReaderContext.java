@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 
@@ -12,4 +13,11 @@ record QueueReaderContext(
         long holdMillis,
         QueueWindow.Memory memory,
         LmqMeters meters,
-        Function<Broker, CompletionStage<?>> refresh) {}
+        Function<Broker, CompletionStage<?>> refresh, OtherQueues otherQueues) {
+
+    /** Learns of a message that the reader of another queue has found before it was announced. */
+    @FunctionalInterface
+    interface OtherQueues {
+        void expect(QueueName queue, Broker broker, long position);
+    }
+}

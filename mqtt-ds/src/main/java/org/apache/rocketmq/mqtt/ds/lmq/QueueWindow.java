@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -29,6 +31,17 @@ final class QueueWindow {
     /** The log position after the last message that is before the window. */
     private volatile long completeFrom;
 
+    /** Whether the reader has not yet reached the end of the queue since its start. */
+    private boolean catchingUp = true;
+
+    /** The log position after the last message that was read. */
+    private long readTo;
+
+    /** See {@link SharedQueue#unreadFrom}. Written after the messages. */
+    private volatile long unreadFrom;
+
+    private volatile long latestAtMostOnce = -1;
+
     /** Where reading started, in this log generation. Messages from the log position on are at or after the offset. */
     record Start(long offset, long position, long logGeneration) {}
 
@@ -44,6 +57,36 @@ final class QueueWindow {
     @Nullable
     Start start() {
         return start;
+    }
+
+    long unreadFrom() {
+        return unreadFrom;
+    }
+
+    long latestAtMostOnce() {
+        return latestAtMostOnce;
+    }
+
+    /** The reader is at the end of the queue. Returns false if it was there before. */
+    synchronized boolean caughtUp() {
+        boolean isFirstTime = catchingUp;
+        catchingUp = false;
+        updateUnread();
+        return isFirstTime;
+    }
+
+    synchronized boolean isCatchingUp() {
+        return catchingUp;
+    }
+
+    private void updateUnread() {
+        unreadFrom = catchingUp || unread.hasUnavailable() ? readTo : Long.MAX_VALUE;
+    }
+
+    private void note(Message message, long position) {
+        if (message.qos() == Qos.AT_MOST_ONCE && position > latestAtMostOnce) {
+            latestAtMostOnce = position;
+        }
     }
 
     long end() {
@@ -80,7 +123,11 @@ final class QueueWindow {
      * @param content null if it must be read
      */
     synchronized boolean announce(long position, @Nullable Content content) {
+        if (content != null) {
+            note(content.message(), position);
+        }
         if (closed || !unread.announce(position, content, memory.windowLimit())) {
+            updateUnread();
             return false;
         }
         replace(messages);
@@ -104,7 +151,14 @@ final class QueueWindow {
     }
 
     synchronized void append(List<StoredMessage> added) {
-        unread.readTo(added.get(added.size() - 1).commitLogOffset());
+        for (StoredMessage entry : added) {
+            if (entry.isDeliverable()) {
+                note(entry.message(), entry.commitLogOffset());
+            }
+            entry.parts().forEach(part -> note(part.message(), part.commitLogOffset()));
+        }
+        readTo = added.get(added.size() - 1).commitLogOffset() + 1;
+        unread.readTo(readTo - 1);
         MessageWindow next = messages.append(added, MAX_MESSAGES, memory.windowLimit());
         removeUntil(next.first());
         replace(next);
@@ -137,6 +191,7 @@ final class QueueWindow {
         weight = next.weight() + unread.weight();
         memory.add(weight - weightBefore);
         messages = next.withEarly(unread.early());
+        updateUnread();
     }
 
     /** Counts the memory of all message windows of a node and limits the size of one window. Any thread. */

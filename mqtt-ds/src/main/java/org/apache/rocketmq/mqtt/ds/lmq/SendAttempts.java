@@ -38,14 +38,22 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** The queue to send to; null if none is writable. */
     @Nullable
-    QueueAddress home(TopicQueues queues) {
-        return queues.home(hash());
+    QueueAddress home(TopicQueues queues, Outgoing message) {
+        Broker only = message.onlyBroker();
+        if (only == null) {
+            return queues.home(brokerHash(), hash());
+        }
+        QueueAddress queue = only.takesMessages() ? queues.queueAt(only, hash()) : null;
+        if (queue == null) {
+            throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
+        }
+        return queue;
     }
 
     /** Starts the search for a message that may be stored already, before it is the oldest one. */
     void searchEarly(Outgoing message) {
         TopicQueues known = context.duplicates().hasRoom() ? context.topics().known(key.parent()) : null;
-        QueueAddress home = known == null ? null : home(known);
+        QueueAddress home = known == null ? null : home(known, message);
         if (known != null && home != null && message.key != null) {
             message.searchStarted(search(message, message.key, known, home));
         }
@@ -123,6 +131,10 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return brokers;
     }
 
+    private int brokerHash() {
+        return context.brokerChoice().hashOf(key.topic(), key.publisher());
+    }
+
     private int hash() {
         return key.topic().value().hashCode();
     }
@@ -167,13 +179,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private CompletionStage<List<SendResponse>> sendBatch(
             List<Outgoing> messages, List<Content> contents, QueueAddress home) {
         boolean mayWait = messages.stream().allMatch(each -> each.key == null);
-        return mayWait
-                ? context.batches()
-                        .send(
-                                home,
-                                contents,
-                                messages.stream().mapToLong(Outgoing::weight).sum())
-                : context.batches().sendNow(home, contents);
+        long bytes = messages.stream().mapToLong(Outgoing::weight).sum();
+        return context.batches().send(home, contents, bytes, mayWait);
     }
 
     private CompletionStage<Stored> result(
@@ -203,7 +210,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Completes when the message may be acknowledged: at once, unless a slave must have it. */
     private CompletionStage<Stored> acknowledged(Outgoing message, QueueAddress home, SendResponse response) {
-        Stored stored = new Stored(home.broker(), response.position());
+        Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
         ReplicationWaiter replication = context.replication();
         boolean lacksSlave = response.result() == SendResult.STORED_WITHOUT_SLAVE
                 || response.result() == SendResult.STORED_SLAVE_LATE;
@@ -271,7 +278,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private void countIfElsewhere(Broker stored) {
         for (Broker broker : context.possible().get()) {
             if (!broker.takesMessages()
-                    && TopicQueues.affinity(hash(), broker) > TopicQueues.affinity(hash(), stored)) {
+                    && TopicQueues.affinity(brokerHash(), broker) > TopicQueues.affinity(brokerHash(), stored)) {
                 context.log().rehashed.increment();
                 return;
             }

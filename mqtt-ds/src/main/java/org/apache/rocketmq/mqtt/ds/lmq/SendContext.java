@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -18,7 +19,7 @@ record SendContext(
         BrokerCalls calls,
         BatchSender batches,
         DuplicateCheck duplicates,
-        Supplier<Collection<Broker>> possible,
+        Supplier<Collection<Broker>> possible, BrokerChoice brokerChoice,
         Scheduler scheduler,
         PauseDetector pauses,
         long sendTimeoutMillis,

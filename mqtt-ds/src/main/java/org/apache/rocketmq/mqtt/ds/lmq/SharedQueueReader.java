@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.lmq.QueueReader.ReadResult;
 import org.apache.rocketmq.mqtt.ds.lmq.QueueWindow.Start;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,28 @@ final class SharedQueueReader implements SharedQueue {
     @Override
     public MessageWindow window() {
         return window.messages();
+    }
+
+    @Override
+    public long unreadFrom() {
+        return window.unreadFrom();
+    }
+
+    @Override
+    public long latestAtMostOnce() {
+        return window.latestAtMostOnce();
+    }
+
+    /** Whether the queue has or may have messages from a log position on. */
+    boolean mayHaveMessagesFrom(long position) {
+        return window.unreadFrom() != Long.MAX_VALUE || !window.hasNothingFrom(position);
+    }
+
+    /** The queue has a message at a log position, which may not be announced yet. */
+    void expect(long position) {
+        if (position >= earliest && position > monitor.readTo()) {
+            readIfIdle(position, !window.announce(position, null));
+        }
     }
 
     /** For a new subscriber: the messages that it needs may be there already. */
@@ -226,10 +251,19 @@ final class SharedQueueReader implements SharedQueue {
 
     private void startAt(Found found, long generation) {
         begin(new Start(found.offset(), found.from(), generation));
+        if (found.isAtEnd()) {
+            caughtUp();
+        }
         if (checking && found.isAtEnd()) {
             stopOrContinue();
         } else {
             pull();
+        }
+    }
+
+    private void caughtUp() {
+        if (window.caughtUp()) {
+            queue.signalNothingNew();
         }
     }
 
@@ -281,7 +315,10 @@ final class SharedQueueReader implements SharedQueue {
                             new GatewayException(Category.RETRY, "the broker returned no messages and no next offset"));
                 }
             }
-            case NOTHING_NEW -> stopOrContinue();
+            case NOTHING_NEW -> {
+                caughtUp();
+                stopOrContinue();
+            }
         }
     }
 
@@ -290,6 +327,7 @@ final class SharedQueueReader implements SharedQueue {
         if (messages.isEmpty()) {
             throw new IllegalStateException("a pull response with outcome FOUND has no messages");
         }
+        tellOtherQueues(result);
         long waited = monitor.readTo(messages.get(messages.size() - 1).commitLogOffset(), System.nanoTime());
         if (waited >= 0) {
             context.meters().arrivalToRead.recordNanos(waited);
@@ -300,13 +338,38 @@ final class SharedQueueReader implements SharedQueue {
             window.skipTo(result.first());
         }
         window.append(messages);
+        if (result.isAtEnd()) {
+            window.caughtUp();
+        }
         queue.signal(this);
         checking = false;
-        if (!closed && monitor.pause()) {
+        if (!closed && !window.isCatchingUp() && monitor.pause()) {
             stepAfterPause();
         } else {
             step();
         }
+    }
+
+    /**
+     * A pull can be faster than the announcement. A session must not get later messages of this queue before it knows that
+     * its other queues have this entry, too.
+     */
+    private void tellOtherQueues(ReadResult result) {
+        long announced = monitor.latest();
+        Map<String, Long> latest = new HashMap<>();
+        for (int i = 0; i < result.messages().size(); i++) {
+            StoredMessage entry = result.messages().get(i);
+            if (!entry.parts().isEmpty() || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
+                MessageCodec.indexedQueues(result.response().messages().get(i)).forEach(name -> latest.put(name, entry.commitLogOffset()));
+            }
+        }
+        latest.remove(name().value());
+        latest.forEach((name, position) -> {
+            QueueName other = MessageCodec.queueName(name);
+            if (other != null) {
+                context.otherQueues().expect(other, reader.queue().broker(), position);
+            }
+        });
     }
 
     /** The messages at the offset have expired, or the queue now ends before it because the broker lost messages. */
@@ -315,6 +378,7 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().offsetResets.increment();
         if (next >= window.end()) {
             window.skipTo(next);
+            window.caughtUp(); // the next pull may be held
             queue.signal(this);
             step();
         } else {
@@ -341,6 +405,7 @@ final class SharedQueueReader implements SharedQueue {
                     broker(),
                     window.end());
             window.forgetAnnounced();
+            queue.signalNothingNew();
         }
         emptyPulls = 0;
         monitor.clear();

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +26,9 @@ final class SubscribedQueue {
     private final ReaderFactory factory;
     private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet(1);
     private volatile Map<Broker, SharedQueueReader> readers = Map.of();
+    /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
+    private volatile List<String> searchedAt = List.of();
+
     private boolean closed; // guarded by this
 
     @FunctionalInterface
@@ -73,6 +78,43 @@ final class SubscribedQueue {
         return reader != null && reader.onArrival(position, content);
     }
 
+    /** The reader of another queue has found a message that is in this queue, too. It may be an old one. */
+    void expect(Broker broker, long position) {
+        SharedQueueReader reader = readers.get(broker);
+        if (reader == null && position >= earliestStart(broker, position)) {
+            reader = openReader(broker, position);
+        }
+        if (reader != null) {
+            reader.expect(position);
+        }
+    }
+
+    /** See {@link LightQueues.Interest#expectsMessages}. */
+    boolean expectsMessages(Subscriber subscriber, String broker) {
+        if (searchedAt.contains(broker)) { // read first: a search that finds messages opens the reader before it ends
+            return true;
+        }
+        Map<Broker, SharedQueueReader> now = readers;
+        if (!now.isEmpty()) {
+            for (SharedQueueReader reader : now.values()) {
+                if (reader.broker().equals(broker)) {
+                    return reader.mayHaveMessagesFrom(subscriber.from.at(broker));
+                }
+            }
+        }
+        return false;
+    }
+
+    private synchronized void setSearched(Broker broker, boolean isRunning) {
+        List<String> changed = new ArrayList<>(searchedAt);
+        if (isRunning) {
+            changed.add(broker.name());
+        } else {
+            changed.remove(broker.name());
+        }
+        searchedAt = List.copyOf(changed);
+    }
+
     /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
     void check(Broker broker) {
         checkFrom(broker, null);
@@ -99,6 +141,7 @@ final class SubscribedQueue {
             return;
         }
         long generation = reader.logGeneration();
+        setSearched(broker, true);
         CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
                 .whenComplete((found, fault) -> {
                     if (fault != null || reader.logGeneration() != generation) {
@@ -106,6 +149,8 @@ final class SubscribedQueue {
                     } else if (!found.isAtEnd()) {
                         checkFrom(broker, new Start(found.offset(), found.from(), generation));
                     }
+                    setSearched(broker, false);
+                    signalNothingNew();
                 });
     }
 
@@ -150,6 +195,11 @@ final class SubscribedQueue {
 
     void signal(SharedQueue reader) {
         subscribers.forEach(subscriber -> subscriber.signal(reader));
+    }
+
+    /** Subscribers may wait to learn whether this queue has messages. */
+    void signalNothingNew() {
+        subscribers.forEach(subscriber -> subscriber.executor.execute(subscriber.listener::onNothingNew));
     }
 
     /** Signals subscribers that need messages from before the reader's start: they came while it was looked up. */

@@ -42,6 +42,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final Function<TopicFilter, CompletionStage<Void>> readBackendTopics;
     private final QueueReaderContext context;
     private final OffsetFillers fillers;
+    private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final EarlyArrivals earlyArrivals = new EarlyArrivals();
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
@@ -50,10 +51,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     public SubscribedQueues(
             StoreSettings settings,
             Cluster cluster,
+RecentBursts bursts,
             Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
             Scheduler scheduler,
             Meters meters) {
         this.cluster = cluster;
+        this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
         this.fillers =
                 new OffsetFillers(cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"));
@@ -63,7 +66,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 settings.pullHold().toMillis(),
                 memory,
                 new LmqMeters(meters),
-                cluster.commitLogs()::refresh);
+                cluster.commitLogs()::refresh, this::expect);
         for (Source source : Source.values()) {
             arrivals.put(
                     source,
@@ -167,11 +170,26 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     private Interest interest(SubscribedQueue joined, SubscribedQueue.Subscriber subscriber) {
-        return () -> {
-            if (joined.remove(subscriber, earlyArrivals)) {
-                queues.remove(joined.name(), joined);
+        return new Interest() {
+            @Override
+            public boolean expectsMessages(String broker) {
+                return joined.expectsMessages(subscriber, broker);
+            }
+
+            @Override
+            public void close() {
+                if (joined.remove(subscriber, earlyArrivals)) {
+                    queues.remove(joined.name(), joined);
+                }
             }
         };
+    }
+
+    private void expect(QueueName name, Broker broker, long position) {
+        SubscribedQueue queue = queues.get(name);
+        if (queue != null) {
+            queue.expect(broker, position);
+        }
     }
 
     @Override
@@ -216,6 +234,6 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     private QueueReader reader(QueueName queue, Broker broker) {
         return new QueueReader(
-                cluster.calls(), QueueAddress.ofLightQueue(broker, queue.value()), context.meters(), fillers);
+                cluster.calls(), QueueAddress.ofLightQueue(broker, queue.value()), context.meters(), fillers, bursts);
     }
 }

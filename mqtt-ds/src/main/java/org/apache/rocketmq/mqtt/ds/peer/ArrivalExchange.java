@@ -12,6 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -137,6 +138,23 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                 interested.of(queue, node -> send(node, sent));
             }
         }
+    }
+
+    @Override
+    public @Nullable CompletionStage<Void> whenKnownToPeers() {
+        CompletionStage<Void> all = null;
+        for (PeerOutbox outbox : outboxes.values()) {
+            CompletionStage<Void> answered = outbox.whenAnswered();
+            if (answered != null) {
+                all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public boolean allReadReferences() {
+        return nodes.allSupport(Feature.REFERENCES);
     }
 
     private void send(String node, ArrivalNotice notice) {

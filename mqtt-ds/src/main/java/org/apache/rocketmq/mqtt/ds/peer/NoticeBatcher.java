@@ -32,6 +32,11 @@ final class NoticeBatcher {
     private final Map<ArrivalNotice.Key, ArrivalNotice> waiting = new LinkedHashMap<>();
     private long waitingBytes;
     private long stream = ThreadLocalRandom.current().nextLong();
+    /** Complete when the running request, and the one for the notices that wait, have ended. Null unless asked for. */
+    private @Nullable CompletableFuture<Void> runningEnded;
+
+    private @Nullable CompletableFuture<Void> waitingEnded;
+    private boolean lastFailed;
     private boolean requesting;
     private boolean closed;
 
@@ -79,6 +84,19 @@ final class NoticeBatcher {
         }
     }
 
+    /** Completes when the notices so far are answered or have failed. Null if there are none, or the last request failed. */
+    synchronized @Nullable CompletionStage<Void> whenAnswered() {
+        if (!requesting || lastFailed) {
+            return null;
+        }
+        if (waiting.isEmpty()) {
+            runningEnded = runningEnded == null ? new CompletableFuture<>() : runningEnded;
+            return runningEnded;
+        }
+        waitingEnded = waitingEnded == null ? new CompletableFuture<>() : waitingEnded;
+        return waitingEnded;
+    }
+
     private void send(MessageNotices batch) {
         CompletionStage<Void> unused = CompletableFuture.completedFuture(batch)
                 .thenCompose(each -> request.apply(each).<Void>thenApply(done -> null)) // handles exceptions, too
@@ -88,9 +106,22 @@ final class NoticeBatcher {
                         batch.notices().forEach(fallback);
                     }
                     @Nullable MessageNotices next;
+                    List<CompletableFuture<Void>> ended = new ArrayList<>(2);
                     synchronized (this) {
+                        lastFailed = fault != null;
                         next = takeBatch();
+                        if (runningEnded != null) {
+                            ended.add(runningEnded);
+                        }
+                        runningEnded = null;
+                        if (waitingEnded != null && (next == null || lastFailed)) {
+                            ended.add(waitingEnded);
+                        } else {
+                            runningEnded = waitingEnded; // the rare notices beyond one request are not waited for
+                        }
+                        waitingEnded = null;
                     }
+                    ended.forEach(each -> each.complete(null));
                     if (next != null) {
                         send(next);
                     }

@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +95,12 @@ final class PeerOutbox {
             link.beginStream();
             sendThroughQueue(notice);
         }
+    }
+
+    /** See {@link NoticeBatcher#whenAnswered}. Notices that go through RocketMQ are not waited for. */
+    @Nullable
+    CompletionStage<Void> whenAnswered() {
+        return link.whenAnswered();
     }
 
     /** Takes longer, so that later notices over the link could overtake this one: they need a new stream. */

@@ -14,11 +14,11 @@ final class LmqMessageStoreTest {
 
     @Test
     void copiesForOtherQueuesHaveOtherKeys() {
-        assertThat(LmqMessageStore.keyOfCopy("key", List.of(A)))
-                .isEqualTo(LmqMessageStore.keyOfCopy("key", List.of(A)))
+        assertThat(DispatchLists.keyOfCopy("key", List.of(A)))
+                .isEqualTo(DispatchLists.keyOfCopy("key", List.of(A)))
                 .isNotEqualTo("key")
-                .isNotEqualTo(LmqMessageStore.keyOfCopy("key", List.of(B)))
-                .isNotEqualTo(LmqMessageStore.keyOfCopy("key", List.of(A, B)))
-                .isNotEqualTo(LmqMessageStore.keyOfCopy("other", List.of(A)));
+                .isNotEqualTo(DispatchLists.keyOfCopy("key", List.of(B)))
+                .isNotEqualTo(DispatchLists.keyOfCopy("key", List.of(A, B)))
+                .isNotEqualTo(DispatchLists.keyOfCopy("other", List.of(A)));
     }
 }

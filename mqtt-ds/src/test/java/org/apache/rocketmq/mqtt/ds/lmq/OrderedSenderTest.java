@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.ds.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
@@ -104,6 +105,7 @@ final class OrderedSenderTest {
                 new BatchSender(calls.sends(), 1_000),
                 new DuplicateCheck(calls, broker -> CompletableFuture.completedStage(null), delayed, meters),
                 List::of,
+BrokerChoice.FIRST_LEVEL,
                 delayed,
                 new PauseDetector(),
                 1_000,

@@ -75,7 +75,7 @@ final class SharedQueueReaderTest {
                 cluster.calls(),
                 QueueAddress.ofLightQueue(broker, QUEUE.value()),
                 lmqMeters,
-                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")));
+                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")), new RecentBursts());
         reader = new SharedQueueReader(
                 subscribed,
                 calls,
@@ -85,7 +85,7 @@ final class SharedQueueReaderTest {
                         HOLD_MILLIS,
                         new QueueWindow.Memory(1_000_000),
                         lmqMeters,
-                        cluster.commitLogs()::refresh));
+                        cluster.commitLogs()::refresh, (queue, at, position) -> {}));
     }
 
     @AfterEach

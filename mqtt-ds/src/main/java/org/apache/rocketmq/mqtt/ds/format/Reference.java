@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.format;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An internal message that adds several stored messages of its broker to light queues, in the order of their publisher.
+ * See ADR 022.
+ *
+ * <p>Subscribers see message number {@code n} at the log position of the reference plus {@code n}. No other message has
+ * this position, because every message takes more than {@value #MOST} bytes of the log.
+ *
+ * @param id as in {@link MessageCodec#idOf}; each of the messages has it in {@link MessageProperties#REFERENCE}
+ * @param queues for each light queue, a bit for each message that belongs to it
+ */
+public record Reference(String id, List<Target> targets, Map<String, Long> queues) {
+
+    public static final int MOST = Long.SIZE;
+
+    /** Not a valid topic name, so gateways of all releases skip a message that has it. */
+    public static final String NO_TOPIC = "#";
+
+    private static final byte VERSION = 1;
+
+    /**
+     * Where a message is stored.
+     *
+     * @param queueOffset in the consume queue; -1 if it is not known
+     * @param logOffset in the commit log, without the log generation
+     */
+    public record Target(String topic, int queueId, long queueOffset, long logOffset) {}
+
+    public boolean includes(String queue, int number) {
+        return (queues.getOrDefault(queue, 0L) >>> number & 1) != 0;
+    }
+
+    /** The numbers of the messages that belong to a light queue. */
+    public List<Integer> numbersIn(String queue) {
+        return IntStream.range(0, targets.size()).filter(number -> includes(queue, number)).boxed().toList();
+    }
+
+    /** The number of the message at an offset of the commit log; -1 if the reference lacks it. */
+    public int numberOf(long logOffset) {
+        for (int number = 0; number < targets.size(); number++) {
+            if (targets.get(number).logOffset() == logOffset) {
+                return number;
+            }
+        }
+        return -1;
+    }
+
+    /** The RocketMQ topic in the id of a reference. */
+    public static String topicOf(String id) {
+        return id.substring(0, Math.max(0, id.lastIndexOf('.')));
+    }
+
+    /** The unique key in the id of a reference. */
+    public static String keyOf(String id) {
+        return id.substring(id.lastIndexOf('.') + 1);
+    }
+
+    /** The id of the reference for a message of a burst; null for other messages. */
+    public static @Nullable String idIn(MessageExt stored) {
+        return MessageCodec.isFromGateway(stored) ? stored.getUserProperty(MessageProperties.REFERENCE) : null;
+    }
+
+    /** How many messages a stored message refers to; 0 if it is no reference. */
+    public static int sizeOf(MessageExt stored) {
+        String size = stored.getUserProperty(MessageProperties.REFERENCE_SIZE);
+        boolean isReference = size != null && NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC));
+        return isReference ? (int) Math.max(0, MessageCodec.numberIn(Objects.requireNonNull(size), MOST)) : 0;
+    }
+
+    /** The offset in the commit log at which subscribers see a stored message, or the last one that it refers to. */
+    public static long lastOffsetOf(MessageExt stored) {
+        return stored.getCommitLogOffset() + Math.max(0, sizeOf(stored) - 1);
+    }
+
+    /**
+     * The body: version (1 byte); for each message its topic, queue id (4), queue offset (8) and log offset (8); the
+     * number of light queues (2), and for each its name and its bits (8).
+     */
+    public MessageCodec.Encoded encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeByte(VERSION);
+            for (Target target : targets) {
+                out.writeUTF(target.topic());
+                out.writeInt(target.queueId());
+                out.writeLong(target.queueOffset());
+                out.writeLong(target.logOffset());
+            }
+            out.writeShort(queues.size());
+            for (Map.Entry<String, Long> queue : queues.entrySet()) {
+                out.writeUTF(queue.getKey());
+                out.writeLong(queue.getValue());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory", e);
+        }
+        Map<String, String> properties = new LinkedHashMap<>();
+        properties.put(MessageProperties.UNIQUE_KEY, keyOf(id));
+        properties.put("WAIT", "true");
+        properties.put(MessageProperties.GATEWAY, "1");
+        properties.put(MessageProperties.TOPIC, NO_TOPIC);
+        properties.put(MessageProperties.REFERENCE_SIZE, Integer.toString(targets.size()));
+        properties.put(MessageProperties.DISPATCH_LIST, String.join(",", queues.keySet()));
+        return new MessageCodec.Encoded(properties, Payload.of(bytes.toByteArray()));
+    }
+
+    /** @return null if the message is no reference, or not a valid one */
+    public static @Nullable Reference decode(MessageExt stored) {
+        int size = sizeOf(stored);
+        if (size == 0 || stored.getBody() == null) {
+            return null;
+        }
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored.getBody()))) {
+            if (in.readByte() != VERSION) {
+                return null;
+            }
+            List<Target> targets = new ArrayList<>(size);
+            while (targets.size() < size) {
+                targets.add(new Target(in.readUTF(), in.readInt(), in.readLong(), in.readLong()));
+            }
+            Map<String, Long> queues = new LinkedHashMap<>();
+            for (int count = in.readUnsignedShort(); count > 0; count--) {
+                queues.put(in.readUTF(), in.readLong());
+            }
+            return new Reference(MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues);
+        } catch (IOException e) {
+            return null; // the body is cut off; the reader counts and logs the message
+        }
+    }
+}

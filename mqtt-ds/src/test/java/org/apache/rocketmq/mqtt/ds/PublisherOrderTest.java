@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues;
+import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The messages of one publisher to many topics keep their order in the light queues of a real broker. */
+final class PublisherOrderTest {
+
+    private static final TestGateways GATEWAYS = new TestGateways();
+    private static Gateway a;
+    private static Gateway b;
+
+    private final String parent = "t" + UUID.randomUUID().toString().replace("-", "");
+    private final ClientId publisher = new ClientId(parent);
+    private final long referencesBefore = a.meters.count("mqtt_store_references");
+
+    @BeforeAll
+    static void start() {
+        a = GATEWAYS.start("a");
+        b = GATEWAYS.start("b");
+    }
+
+    @AfterAll
+    static void stop() {
+        GATEWAYS.close();
+    }
+
+    private static <T> T done(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(30, SECONDS);
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    private Message message(int number, Qos qos) {
+        return new Message(new TopicName(parent + "/" + number % 10), Payload.ofUtf8(Integer.toString(number)), qos, false, publisher);
+    }
+
+    private CompletionStage<Void> publish(int number) {
+        return a.server.store().append(message(number, Qos.AT_LEAST_ONCE));
+    }
+
+    private CompletionStage<Void> publishOnce(int number, boolean again, BooleanSupplier permit) {
+        return a.server.store().appendOnce(message(number, Qos.EXACTLY_ONCE), parent + number, again, permit);
+    }
+
+    /** Publishes message 0, and further ones before it is sent, so that they wait together. */
+    private List<CompletionStage<Void>> burst(Supplier<List<CompletionStage<Void>>> others) throws Exception {
+        AtomicReference<List<CompletionStage<Void>>> results = new AtomicReference<>();
+        done(publishOnce(0, false, () -> {
+            if (results.get() == null) {
+                results.set(others.get());
+            }
+            return true;
+        }));
+        return Objects.requireNonNull(results.get());
+    }
+
+    private void publishAll(int count) throws Exception {
+        done(Stages.all(burst(() -> IntStream.range(1, count).mapToObj(this::publish).toList())));
+    }
+
+    private long references() {
+        return a.meters.count("mqtt_store_references") - referencesBefore;
+    }
+
+    private static void awaitPayloads(Subscriber subscriber, List<String> expected) {
+        await().atMost(20, SECONDS).untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(expected));
+    }
+
+    @Test
+    void keepsTheOrderAcrossTopicsAtEveryGateway_MQTT_4_6_0_5() throws Exception {
+        try (Subscriber here = a.subscribe(parent + "/#");
+                Subscriber there = b.subscribe(parent + "/+");
+                Subscriber ofOneTopic = b.subscribe(parent + "/3")) {
+            publishAll(200);
+            awaitPayloads(here, numbers(200));
+            awaitPayloads(there, numbers(200));
+            awaitPayloads(ofOneTopic, numbers(200).stream().filter(number -> number.endsWith("3")).toList());
+            assertThat(references()).isEqualTo(4);
+            assertThat(there.stored().stream().map(StoredMessage::commitLogOffset)).isSorted().doesNotHaveDuplicates();
+            assertThat(there.stored()).usingRecursiveFieldByFieldElementComparator().containsAll(here.stored());
+        }
+    }
+
+    @Test
+    void continuesAndReadsAgainInTheMiddleOfABurst() throws Exception {
+        TopicFilter filter = new TopicFilter(parent + "/#");
+        QueueName queue = b.server.queues().queueOf(filter);
+        StoredMessage fifth;
+        String broker;
+        try (Subscriber first = a.subscribe(filter.value())) {
+            publishAll(10);
+            awaitPayloads(first, numbers(10));
+            fifth = first.stored().get(5);
+            broker = first.arrived().get(5).broker();
+        }
+        StartPoint position = StartPoint.EARLIEST.with(broker, fifth.commitLogOffset() + 1);
+        try (Subscriber resumed = Subscriber.resuming(filter, position, b.server)) {
+            awaitPayloads(resumed, List.of("6", "7", "8", "9"));
+        }
+        assertThat(done(b.server.queues().read(new Delivery.Queued(queue, broker, fifth.offset(), fifth.commitLogOffset()))))
+                .hasValueSatisfying(again -> assertThat(again.message().payload().utf8()).isEqualTo("5"));
+        assertThat(done(b.server.inspector().waiting(queue, position)).messages()).isEqualTo(4);
+        assertThat(done(b.server.inspector().count(queue, broker, 0, position.at(broker)))).isEqualTo(6);
+    }
+
+    @Test
+    void showsTheMessagesOfABurstToOperators() throws Exception {
+        QueueName queue = b.server.queues().queueOf(new TopicFilter(parent + "/#"));
+        try (Subscriber subscriber = a.subscribe(parent + "/#")) {
+            publishAll(10);
+            awaitPayloads(subscriber, numbers(10));
+            List<StoredQueues.Entry> latest = done(b.server.inspector().latest(queue, 3));
+            assertThat(latest).extracting(entry -> entry.message().payload().utf8()).containsExactlyInAnyOrder("9", "8", "7");
+            StoredQueues.Entry entry = latest.get(0);
+            await().atMost(20, SECONDS).untilAsserted(() -> assertThat(done(b.server.archive().find(entry.id())))
+                    .hasValueSatisfying(found -> {
+                        assertThat(found.queues()).containsExactly(queue);
+                        assertThat(found.position()).isEqualTo(entry.position());
+                    }));
+        }
+    }
+
+    @Test
+    void deliversEachMessageOnceIfTheConnectionEndsBetweenTheStepsOfABurst_MQTT_4_3_3_2() throws Exception {
+        try (Subscriber subscriber = b.subscribe(parent + "/#")) {
+            AtomicBoolean isConnected = new AtomicBoolean(true);
+            List<CompletionStage<Void>> results = burst(() -> List.of(
+                    publish(1),
+                    publishOnce(2, false, isConnected::get),
+                    publishOnce(3, false, () -> {
+                        isConnected.set(false); // message 2 is on its way, the reference is not
+                        return true;
+                    })));
+            done(results.get(0));
+            assertThat(results.get(1)).failsWithin(20, SECONDS);
+            done(results.get(2).exceptionally(fault -> null));
+            assertThat(references()).isZero();
+            for (int attempt = 0; attempt < 2; attempt++) {
+                done(Stages.all(List.of(publishOnce(2, true, () -> true), publishOnce(3, true, () -> true))));
+            }
+            done(publish(4));
+            awaitPayloads(subscriber, numbers(5));
+        }
+    }
+
+    @Test
+    void addsNothingForARepeatedMessageOfACompleteBurst_MQTT_4_3_3_2() throws Exception {
+        try (Subscriber subscriber = b.subscribe(parent + "/#")) {
+            done(Stages.all(burst(() -> IntStream.range(1, 4).mapToObj(i -> publishOnce(i, false, () -> true)).toList())));
+            assertThat(references()).isEqualTo(1);
+            done(publishOnce(2, true, () -> true));
+            done(publish(4));
+            awaitPayloads(subscriber, numbers(5));
+        }
+    }
+
+    @Test
+    void keepsTheOrderWithoutReferencesBesideAGatewayOfAnEarlierRelease() throws Exception {
+        GATEWAYS.cluster().join("earlier", Set.of());
+        try (Subscriber subscriber = b.subscribe(parent + "/#")) {
+            publishAll(50);
+            awaitPayloads(subscriber, numbers(50));
+            assertThat(references()).isZero();
+        } finally {
+            GATEWAYS.cluster().kill("earlier");
+        }
+    }
+}
