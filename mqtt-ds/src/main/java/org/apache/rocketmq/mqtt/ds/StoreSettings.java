@@ -47,7 +47,8 @@ public record StoreSettings(
         Duration sweepInterval,
         Duration refreshInterval,
         boolean awaitSlave,
-        boolean deliverFromMemory, BrokerChoice brokerChoice) {
+        boolean deliverFromMemory,
+        BrokerChoice brokerChoice) {
 
     /** Bytes of a message. Brokers close the shared connection if a frame, with 32 KB of properties, is too large. */
     public static final int LARGEST_MESSAGE =
@@ -71,9 +72,48 @@ public record StoreSettings(
     }
 
     /** With the default choice of brokers. */
-    public StoreSettings(List<String> nameServers, ClusterAccess access, String defaultParentTopic, String dispatchTopic, String retryTopic, String notifyRetryTopic, Set<String> reservedTopics, boolean autoCreateTopics, int topicQueues, Set<String> feedTopics, Duration sendTimeout, Duration storeTimeout, Duration pullHold, long windowMemory, long pendingMemory, Duration sweepInterval, Duration refreshInterval, boolean awaitSlave, boolean deliverFromMemory) {
- this(nameServers, access, defaultParentTopic, dispatchTopic, retryTopic, notifyRetryTopic, reservedTopics, autoCreateTopics, topicQueues, feedTopics, sendTimeout, storeTimeout, pullHold, windowMemory, pendingMemory, sweepInterval, refreshInterval, awaitSlave, deliverFromMemory, BrokerChoice.FIRST_LEVEL);
-}
+    public StoreSettings(
+            List<String> nameServers,
+            ClusterAccess access,
+            String defaultParentTopic,
+            String dispatchTopic,
+            String retryTopic,
+            String notifyRetryTopic,
+            Set<String> reservedTopics,
+            boolean autoCreateTopics,
+            int topicQueues,
+            Set<String> feedTopics,
+            Duration sendTimeout,
+            Duration storeTimeout,
+            Duration pullHold,
+            long windowMemory,
+            long pendingMemory,
+            Duration sweepInterval,
+            Duration refreshInterval,
+            boolean awaitSlave,
+            boolean deliverFromMemory) {
+        this(
+                nameServers,
+                access,
+                defaultParentTopic,
+                dispatchTopic,
+                retryTopic,
+                notifyRetryTopic,
+                reservedTopics,
+                autoCreateTopics,
+                topicQueues,
+                feedTopics,
+                sendTimeout,
+                storeTimeout,
+                pullHold,
+                windowMemory,
+                pendingMemory,
+                sweepInterval,
+                refreshInterval,
+                awaitSlave,
+                deliverFromMemory,
+                BrokerChoice.FIRST_LEVEL);
+    }
 
     private static void atLeast(String name, long value, long least) {
         if (value < least) {

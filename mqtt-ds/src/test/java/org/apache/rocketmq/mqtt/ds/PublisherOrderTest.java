@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The messages of one publisher to many topics keep their order in the light queues of a real broker. */
@@ -40,12 +41,17 @@ final class PublisherOrderTest {
 
     private final String parent = "t" + UUID.randomUUID().toString().replace("-", "");
     private final ClientId publisher = new ClientId(parent);
-    private final long referencesBefore = a.meters.count("mqtt_store_references");
+    private long referencesBefore;
 
     @BeforeAll
     static void start() {
         a = GATEWAYS.start("a");
         b = GATEWAYS.start("b");
+    }
+
+    @BeforeEach
+    void count() {
+        referencesBefore = a.meters.count("mqtt_store_references");
     }
 
     @AfterAll
@@ -62,7 +68,12 @@ final class PublisherOrderTest {
     }
 
     private Message message(int number, Qos qos) {
-        return new Message(new TopicName(parent + "/" + number % 10), Payload.ofUtf8(Integer.toString(number)), qos, false, publisher);
+        return new Message(
+                new TopicName(parent + "/" + number % 10),
+                Payload.ofUtf8(Integer.toString(number)),
+                qos,
+                false,
+                publisher);
     }
 
     private CompletionStage<Void> publish(int number) {
@@ -86,7 +97,8 @@ final class PublisherOrderTest {
     }
 
     private void publishAll(int count) throws Exception {
-        done(Stages.all(burst(() -> IntStream.range(1, count).mapToObj(this::publish).toList())));
+        done(Stages.all(
+                burst(() -> IntStream.range(1, count).mapToObj(this::publish).toList())));
     }
 
     private long references() {
@@ -94,7 +106,8 @@ final class PublisherOrderTest {
     }
 
     private static void awaitPayloads(Subscriber subscriber, List<String> expected) {
-        await().atMost(20, SECONDS).untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(expected));
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(subscriber.payloads()).isEqualTo(expected));
     }
 
     @Test
@@ -105,10 +118,16 @@ final class PublisherOrderTest {
             publishAll(200);
             awaitPayloads(here, numbers(200));
             awaitPayloads(there, numbers(200));
-            awaitPayloads(ofOneTopic, numbers(200).stream().filter(number -> number.endsWith("3")).toList());
+            awaitPayloads(
+                    ofOneTopic,
+                    numbers(200).stream().filter(number -> number.endsWith("3")).toList());
             assertThat(references()).isEqualTo(4);
-            assertThat(there.stored().stream().map(StoredMessage::commitLogOffset)).isSorted().doesNotHaveDuplicates();
-            assertThat(there.stored()).usingRecursiveFieldByFieldElementComparator().containsAll(here.stored());
+            assertThat(there.stored().stream().map(StoredMessage::commitLogOffset))
+                    .isSorted()
+                    .doesNotHaveDuplicates();
+            assertThat(there.stored())
+                    .usingRecursiveFieldByFieldElementComparator()
+                    .containsAll(here.stored());
         }
     }
 
@@ -128,10 +147,15 @@ final class PublisherOrderTest {
         try (Subscriber resumed = Subscriber.resuming(filter, position, b.server)) {
             awaitPayloads(resumed, List.of("6", "7", "8", "9"));
         }
-        assertThat(done(b.server.queues().read(new Delivery.Queued(queue, broker, fifth.offset(), fifth.commitLogOffset()))))
-                .hasValueSatisfying(again -> assertThat(again.message().payload().utf8()).isEqualTo("5"));
-        assertThat(done(b.server.inspector().waiting(queue, position)).messages()).isEqualTo(4);
-        assertThat(done(b.server.inspector().count(queue, broker, 0, position.at(broker)))).isEqualTo(6);
+        assertThat(done(b.server
+                        .queues()
+                        .read(new Delivery.Queued(queue, broker, fifth.offset(), fifth.commitLogOffset()))))
+                .hasValueSatisfying(
+                        again -> assertThat(again.message().payload().utf8()).isEqualTo("5"));
+        assertThat(done(b.server.inspector().waiting(queue, position)).messages())
+                .isEqualTo(4);
+        assertThat(done(b.server.inspector().count(queue, broker, 0, position.at(broker))))
+                .isEqualTo(6);
     }
 
     @Test
@@ -141,13 +165,16 @@ final class PublisherOrderTest {
             publishAll(10);
             awaitPayloads(subscriber, numbers(10));
             List<StoredQueues.Entry> latest = done(b.server.inspector().latest(queue, 3));
-            assertThat(latest).extracting(entry -> entry.message().payload().utf8()).containsExactlyInAnyOrder("9", "8", "7");
+            assertThat(latest)
+                    .extracting(entry -> entry.message().payload().utf8())
+                    .containsExactlyInAnyOrder("9", "8", "7");
             StoredQueues.Entry entry = latest.get(0);
-            await().atMost(20, SECONDS).untilAsserted(() -> assertThat(done(b.server.archive().find(entry.id())))
-                    .hasValueSatisfying(found -> {
-                        assertThat(found.queues()).containsExactly(queue);
-                        assertThat(found.position()).isEqualTo(entry.position());
-                    }));
+            await().atMost(20, SECONDS)
+                    .untilAsserted(() -> assertThat(done(b.server.archive().find(entry.id())))
+                            .hasValueSatisfying(found -> {
+                                assertThat(found.queues()).containsExactly(queue);
+                                assertThat(found.position()).isEqualTo(entry.position());
+                            }));
         }
     }
 
@@ -155,10 +182,8 @@ final class PublisherOrderTest {
     void deliversEachMessageOnceIfTheConnectionEndsBetweenTheStepsOfABurst_MQTT_4_3_3_2() throws Exception {
         try (Subscriber subscriber = b.subscribe(parent + "/#")) {
             AtomicBoolean isConnected = new AtomicBoolean(true);
-            List<CompletionStage<Void>> results = burst(() -> List.of(
-                    publish(1),
-                    publishOnce(2, false, isConnected::get),
-                    publishOnce(3, false, () -> {
+            List<CompletionStage<Void>> results = burst(() ->
+                    List.of(publish(1), publishOnce(2, false, isConnected::get), publishOnce(3, false, () -> {
                         isConnected.set(false); // message 2 is on its way, the reference is not
                         return true;
                     })));
@@ -177,7 +202,9 @@ final class PublisherOrderTest {
     @Test
     void addsNothingForARepeatedMessageOfACompleteBurst_MQTT_4_3_3_2() throws Exception {
         try (Subscriber subscriber = b.subscribe(parent + "/#")) {
-            done(Stages.all(burst(() -> IntStream.range(1, 4).mapToObj(i -> publishOnce(i, false, () -> true)).toList())));
+            done(Stages.all(burst(() -> IntStream.range(1, 4)
+                    .mapToObj(i -> publishOnce(i, false, () -> true))
+                    .toList())));
             assertThat(references()).isEqualTo(1);
             done(publishOnce(2, true, () -> true));
             done(publish(4));

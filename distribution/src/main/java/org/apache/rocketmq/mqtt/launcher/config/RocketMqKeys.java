@@ -53,8 +53,10 @@ final class RocketMqKeys {
                     "Whether a message on a `SYNC_MASTER` broker is acknowledged only after a slave has stored it too.");
     static final Key<Boolean> DELIVER_FROM_MEMORY = STORAGE.key("deliverFromMemory", "true", Syntax.flag())
             .describe("Whether subscribers get new messages from memory, before they are read back from RocketMQ.");
-    static final Key<String> BROKER_BY = STORAGE.key("brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "publisher", "topic"))
-            .describe("With several brokers: which messages share a broker, and so keep their order. `publisher` and `topic` spread one first level over all brokers.");
+    static final Key<String> BROKER_BY = STORAGE.key(
+                    "brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "publisher", "topic"))
+            .describe(
+                    "With several brokers: which messages share a broker, and so keep their order. `publisher` and `topic` spread one first level over all brokers.");
     static final Key<Duration> PULL_HOLD = STORAGE.key("pullHoldMs", "5000", Syntax.millis(100, 30_000))
             .describe("How long a broker may hold a pull request while there is no new message.");
     static final Key<Long> WINDOW_MEMORY = STORAGE.key("windowMemoryBytes", "0", Syntax.bytes(1 << 16))

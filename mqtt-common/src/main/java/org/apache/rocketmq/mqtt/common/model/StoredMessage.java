@@ -14,7 +14,13 @@ import java.util.List;
  * @param parts the messages that the entry refers to, if it has none of its own; ordered by their commit log offsets, which
  *     are not above that of the entry. Their offsets are negative, and tell the store where to read them again
  */
-public record StoredMessage(Message message, long offset, long commitLogOffset, long storedAtMillis, int attempts, List<StoredMessage> parts) {
+public record StoredMessage(
+        Message message,
+        long offset,
+        long commitLogOffset,
+        long storedAtMillis,
+        int attempts,
+        List<StoredMessage> parts) {
 
     private static final Message NONE =
             new Message(new TopicName("$none"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, null);
@@ -37,7 +43,8 @@ public record StoredMessage(Message message, long offset, long commitLogOffset, 
     }
 
     /** An entry that refers to several messages. Readers deliver these instead. */
-    public static StoredMessage ofParts(long offset, long commitLogOffset, long storedAtMillis, List<StoredMessage> parts) {
+    public static StoredMessage ofParts(
+            long offset, long commitLogOffset, long storedAtMillis, List<StoredMessage> parts) {
         return new StoredMessage(NONE, offset, commitLogOffset, storedAtMillis, 0, parts);
     }
 

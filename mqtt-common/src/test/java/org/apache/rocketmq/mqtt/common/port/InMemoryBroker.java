@@ -58,8 +58,11 @@ final class InMemoryBroker {
     List<InMemoryQueue> appendTogether(List<Message> messages, Function<Message, Set<QueueName>> targets) {
         Map<QueueName, List<StoredMessage>> parts = new LinkedHashMap<>();
         for (int i = 0; i < messages.size(); i++) {
-            StoredMessage part = new StoredMessage(messages.get(i), -1 - i, commitLogEnd + i, System.currentTimeMillis());
-            targets.apply(part.message()).forEach(name -> parts.computeIfAbsent(name, key -> new ArrayList<>()).add(part));
+            StoredMessage part =
+                    new StoredMessage(messages.get(i), -1 - i, commitLogEnd + i, System.currentTimeMillis());
+            targets.apply(part.message())
+                    .forEach(name -> parts.computeIfAbsent(name, key -> new ArrayList<>())
+                            .add(part));
         }
         List<InMemoryQueue> written = new ArrayList<>();
         parts.forEach((name, own) -> {

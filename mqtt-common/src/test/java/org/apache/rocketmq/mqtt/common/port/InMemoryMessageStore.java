@@ -74,7 +74,9 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     /** Stores messages like a burst of one publisher: each queue of the first broker gets one entry for all of them. */
     public synchronized void appendTogether(List<Message> messages) {
         appended.addAll(messages);
-        brokers.get(0).appendTogether(messages, message -> queuesOf(message.topic())).forEach(this::arrived);
+        brokers.get(0)
+                .appendTogether(messages, message -> queuesOf(message.topic()))
+                .forEach(this::arrived);
     }
 
     @Override

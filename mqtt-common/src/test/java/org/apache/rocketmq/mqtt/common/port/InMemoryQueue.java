@@ -49,7 +49,9 @@ public final class InMemoryQueue implements SharedQueue {
     /** Adds one entry that refers to several messages. */
     synchronized void appendParts(List<StoredMessage> parts, long commitLogOffset) {
         log.add(StoredMessage.ofParts(log.size(), commitLogOffset, System.currentTimeMillis(), parts));
-        parts.stream().filter(part -> part.message().qos() == Qos.AT_MOST_ONCE).forEach(part -> latestAtMostOnce = part.commitLogOffset());
+        parts.stream()
+                .filter(part -> part.message().qos() == Qos.AT_MOST_ONCE)
+                .forEach(part -> latestAtMostOnce = part.commitLogOffset());
     }
 
     /** Adds the next messages of the broker to the window. */
@@ -76,7 +78,7 @@ public final class InMemoryQueue implements SharedQueue {
     synchronized Optional<StoredMessage> readAt(long commitLogOffset) {
         return log.stream()
                 .skip(firstKept)
-.flatMap(entry -> entry.parts().isEmpty() ? Stream.of(entry) : entry.parts().stream())
+                .flatMap(entry -> entry.parts().isEmpty() ? Stream.of(entry) : entry.parts().stream())
                 .filter(stored -> stored.commitLogOffset() == commitLogOffset)
                 .findFirst();
     }

@@ -85,7 +85,13 @@ final class Cursor {
     }
 
     /** @param from log position of the first message */
-    Cursor(EventLoopDelivery loop, Channel channel, SharedQueue queue, long from, SentAhead sentAhead, Listener listener) {
+    Cursor(
+            EventLoopDelivery loop,
+            Channel channel,
+            SharedQueue queue,
+            long from,
+            SentAhead sentAhead,
+            Listener listener) {
         this.loop = loop;
         this.channel = channel;
         this.queue = queue;
@@ -113,7 +119,11 @@ final class Cursor {
         long messages = 0;
         for (long at = window.end() - known; at < window.end(); at++) {
             List<StoredMessage> parts = window.get(at).parts();
-            messages += parts.isEmpty() ? 1 : parts.stream().filter(part -> part.commitLogOffset() >= lowestPosition()).count();
+            messages += parts.isEmpty()
+                    ? 1
+                    : parts.stream()
+                            .filter(part -> part.commitLogOffset() >= lowestPosition())
+                            .count();
         }
         return known == 0 ? entries : messages * entries / known;
     }
@@ -246,7 +256,8 @@ final class Cursor {
     /** The fetched messages cannot be sent now. They stay only while the event loop has memory for them. */
     void rest() {
         if (slice != null && reservedBytes == 0) {
-            long bytes = slice.messages().stream().mapToLong(StoredMessage::weight).sum();
+            long bytes =
+                    slice.messages().stream().mapToLong(StoredMessage::weight).sum();
             if (loop.slices.reserve(bytes)) {
                 reservedBytes = bytes;
             } else {
@@ -279,7 +290,10 @@ final class Cursor {
     private void locate() {
         generation = queue.window().generation();
         // The window may end before the offset. Messages before the start position are skipped then.
-        request(() -> queue.locate(startPosition), found -> continueAt(Math.min(found, queue.window().end())), State.UNLOCATED);
+        request(
+                () -> queue.locate(startPosition),
+                found -> continueAt(Math.min(found, queue.window().end())),
+                State.UNLOCATED);
     }
 
     /** Whether the last {@link #peek} returned nothing because the cursor is behind the window. */
@@ -340,7 +354,13 @@ final class Cursor {
         if (state != State.READING) {
             return;
         }
-        LOG.debug("queue={} broker={} offset={} read failed, retry in {} ms", queue.name(), queue.broker(), offset, retryDelay.toMillis(), fault);
+        LOG.debug(
+                "queue={} broker={} offset={} read failed, retry in {} ms",
+                queue.name(),
+                queue.broker(),
+                offset,
+                retryDelay.toMillis(),
+                fault);
         loop.meters.readRetries.increment();
         retry = loop.schedule(retryDelay, () -> {
             if (state == State.READING) {

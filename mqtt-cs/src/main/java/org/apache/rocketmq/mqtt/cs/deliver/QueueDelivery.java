@@ -113,7 +113,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (isUnreadable) {
             return Cursor.NONE;
         }
-        return Math.min(cursor == null ? subscription.expectedFrom(broker) : cursor.nextPosition(), subscription.unroutedFrom(broker));
+        return Math.min(
+                cursor == null ? subscription.expectedFrom(broker) : cursor.nextPosition(),
+                subscription.unroutedFrom(broker));
     }
 
     @Nullable

@@ -152,9 +152,11 @@ final class QueueMerge extends MessageSource {
         timer = null;
         if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE) {
             for (QueueSubscription subscription : subscriptions) {
-                if (positionOf(subscription) != Cursor.NONE && subscription.at(broker).giveUpWaiting()) {
+                if (positionOf(subscription) != Cursor.NONE
+                        && subscription.at(broker).giveUpWaiting()) {
                     session.loop.meters.orderGivenUp.increment();
-                    LOG.debug("queue={} broker={} cannot be read, other queues do not wait", subscription.queue, broker);
+                    LOG.debug(
+                            "queue={} broker={} cannot be read, other queues do not wait", subscription.queue, broker);
                 }
             }
         }

@@ -280,7 +280,9 @@ public final class QueueSubscription {
 
     /** Whether the subscription gets a message of another queue, too. */
     boolean includes(StoredMessage stored, String broker) {
-        return filter != null && filter.matches(stored.message().topic()) && stored.commitLogOffset() >= from.at(broker);
+        return filter != null
+                && filter.matches(stored.message().topic())
+                && stored.commitLogOffset() >= from.at(broker);
     }
 
     /** How many messages are in the queue behind the last one that was read. */

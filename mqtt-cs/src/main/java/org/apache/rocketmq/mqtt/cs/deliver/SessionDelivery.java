@@ -146,7 +146,8 @@ public final class SessionDelivery {
     /** The resumed subscriptions skip the messages that earlier connections were sent beyond their positions. */
     public void skipSent(SessionState state) {
         for (QueueSubscription subscription : ordered) {
-            state.sentAhead(subscription.queue).forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
+            state.sentAhead(subscription.queue)
+                    .forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
         }
     }
 
@@ -253,13 +254,15 @@ public final class SessionDelivery {
         if (isOver(wait)) {
             task.run();
         } else if (!closed) {
-            waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait)).toList();
+            waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
+                    .toList();
             wait.start(loop, channel);
         }
     }
 
     private boolean isOver(KnownMessagesWait wait) {
-        return !closed && (windowRoom() == 0 || !channel.isWritable() || (!output.isWaiting() && wait.isReached(ordered)));
+        return !closed
+                && (windowRoom() == 0 || !channel.isWritable() || (!output.isWaiting() && wait.isReached(ordered)));
     }
 
     private void endWaits() {

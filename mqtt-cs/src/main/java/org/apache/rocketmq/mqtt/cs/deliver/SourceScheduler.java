@@ -46,7 +46,7 @@ final class SourceScheduler {
         } else if (source.stopReason == StopReason.WINDOW_FULL && !source.scheduled) {
             source.scheduled = true;
             if (!isWindowFull) {
-isWindowFull = true;
+                isWindowFull = true;
                 windowsFull.increment();
             }
             blocked.add(source);

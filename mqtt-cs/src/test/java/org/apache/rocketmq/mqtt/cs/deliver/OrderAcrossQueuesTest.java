@@ -43,10 +43,11 @@ final class OrderAcrossQueuesTest {
     private static final Pattern PUBLISH = Pattern.compile("PUBLISH q(\\d)(?: id=(\\d+))?( dup)? \\S+ (\\d+)");
 
     private final FakePorts fakes = new FakePorts(1, 8);
-    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder().with(s -> {
-        s.maxInflight = WINDOW;
-        s.retryAfter = Duration.ofDays(1);
-    }));
+    private final TestGateway gateway =
+            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+                s.maxInflight = WINDOW;
+                s.retryAfter = Duration.ofDays(1);
+            }));
     private TestClient client = connect();
 
     @AfterEach
@@ -162,7 +163,8 @@ final class OrderAcrossQueuesTest {
     @Test
     void continuesInTheMiddleOfABurstAfterAReconnect() {
         client.subscribe("c/#", 1);
-        fakes.store.appendTogether(IntStream.range(0, 6).mapToObj(i -> message("c/" + i, i, 1)).toList());
+        fakes.store.appendTogether(
+                IntStream.range(0, 6).mapToObj(i -> message("c/" + i, i, 1)).toList());
         gateway.run();
         assertThat(gateway.describe("c").connection().behind()).isEqualTo(2);
         client.send(pubAck(1));
@@ -170,8 +172,13 @@ final class OrderAcrossQueuesTest {
         client = connect();
         client.send(pubAck(2));
         assertThat(client.received())
-                .containsExactly("CONNACK 0 present", "PUBLISH q1 id=2 dup c/1 1", "PUBLISH q1 id=3 dup c/2 2",
-                        "PUBLISH q1 id=4 dup c/3 3", "PUBLISH q1 id=5 dup c/4 4", "PUBLISH q1 id=6 c/5 5");
+                .containsExactly(
+                        "CONNACK 0 present",
+                        "PUBLISH q1 id=2 dup c/1 1",
+                        "PUBLISH q1 id=3 dup c/2 2",
+                        "PUBLISH q1 id=4 dup c/3 3",
+                        "PUBLISH q1 id=5 dup c/4 4",
+                        "PUBLISH q1 id=6 c/5 5");
     }
 
     /** Publishers store single messages and bursts, which are announced and read in any order that a gateway allows. */
@@ -244,10 +251,12 @@ final class OrderAcrossQueuesTest {
             List<String> filters = FILTERS.stream()
                     .filter(each -> messages.stream().anyMatch(one -> new TopicFilter(each).matches(one.topic())))
                     .toList();
-            unannounced.put(publisher, () -> filters.forEach(each -> {
-                queue(each).announce(position, content);
-                fakes.store.notifyListeners(queue(each));
-            }));
+            unannounced.put(
+                    publisher,
+                    () -> filters.forEach(each -> {
+                        queue(each).announce(position, content);
+                        fakes.store.notifyListeners(queue(each));
+                    }));
             if (count == 1) {
                 fakes.store.append(messages.get(0));
             } else {
@@ -278,12 +287,17 @@ final class OrderAcrossQueuesTest {
                     continue;
                 }
                 int number = Integer.parseInt(publish.group(4));
-                Integer before = publish.group(2) == null ? null : unacknowledged.put(Integer.valueOf(publish.group(2)), number);
+                Integer before =
+                        publish.group(2) == null ? null : unacknowledged.put(Integer.valueOf(publish.group(2)), number);
                 if (publish.group(3) != null) {
-                    assertThat(before).as("the unacknowledged message of %s", packet).isEqualTo(number);
+                    assertThat(before)
+                            .as("the unacknowledged message of %s", packet)
+                            .isEqualTo(number);
                 } else {
                     assertThat(received.add(number)).as("%s is new", packet).isTrue();
-                    assertThat(latest.getOrDefault(streams.get(number), -1)).as("before %s", packet).isLessThan(number);
+                    assertThat(latest.getOrDefault(streams.get(number), -1))
+                            .as("before %s", packet)
+                            .isLessThan(number);
                     latest.put(streams.get(number), number);
                 }
             }

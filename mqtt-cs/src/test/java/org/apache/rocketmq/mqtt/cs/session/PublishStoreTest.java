@@ -207,8 +207,10 @@ final class PublishStoreTest {
     void waitsAcrossTopicsButNotForOtherClients() {
         fakes.puts.shut();
         CompletionStage<Void> held = append(publishes, retained("held"));
-        assertThat(isDone(append(publishes, message("c", "b", "other topic", 1, false)))).isFalse();
-        assertThat(isDone(append(publishes, message("d", "a", "other client", 1, false)))).isTrue();
+        assertThat(isDone(append(publishes, message("c", "b", "other topic", 1, false))))
+                .isFalse();
+        assertThat(isDone(append(publishes, message("d", "a", "other client", 1, false))))
+                .isTrue();
         fakes.puts.open();
         assertThat(stored()).containsExactly("other client", "held", "other topic");
         assertThat(isDone(held)).isTrue();

@@ -65,7 +65,9 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
                 // Expired messages are before all others.
                 return offset < pulled.min() || pulled.next() > offset ? mark : Broker.NOWHERE;
             }
-            return queue.broker().positionOf(Reference.lastOffsetOf(pulled.messages().get(0))) + 1;
+            return queue.broker()
+                            .positionOf(Reference.lastOffsetOf(pulled.messages().get(0)))
+                    + 1;
         });
     }
 }

@@ -30,14 +30,17 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
             if (target.queueOffset() < 0) {
                 reads.add(readAlone(target, found));
             } else {
-                byQueue.computeIfAbsent(new QueueAddress(broker, target.topic(), target.queueId()), queue -> new ArrayList<>()).add(target);
+                byQueue.computeIfAbsent(
+                                new QueueAddress(broker, target.topic(), target.queueId()), queue -> new ArrayList<>())
+                        .add(target);
             }
         }
         byQueue.forEach((queue, all) -> {
             all.sort(Comparator.comparingLong(Reference.Target::queueOffset));
             int first = 0;
             for (int end = 1; end <= all.size(); end++) {
-                if (end == all.size() || all.get(end).queueOffset() - all.get(first).queueOffset() >= MAX_PER_PULL) {
+                if (end == all.size()
+                        || all.get(end).queueOffset() - all.get(first).queueOffset() >= MAX_PER_PULL) {
                     reads.add(readNeighbours(queue, all.subList(first, end), found));
                     first = end;
                 }
@@ -47,7 +50,8 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
     }
 
     /** A pull misses messages that are large, not indexed yet, or in a topic that was deleted. These are read alone. */
-    private CompletionStage<Void> readNeighbours(QueueAddress queue, List<Reference.Target> targets, Map<Long, MessageExt> found) {
+    private CompletionStage<Void> readNeighbours(
+            QueueAddress queue, List<Reference.Target> targets, Map<Long, MessageExt> found) {
         long first = targets.get(0).queueOffset();
         int count = (int) (targets.get(targets.size() - 1).queueOffset() - first) + 1;
         if (targets.size() == 1) {

@@ -50,7 +50,10 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** The numbers of the messages that belong to a light queue. */
     public List<Integer> numbersIn(String queue) {
-        return IntStream.range(0, targets.size()).filter(number -> includes(queue, number)).boxed().toList();
+        return IntStream.range(0, targets.size())
+                .filter(number -> includes(queue, number))
+                .boxed()
+                .toList();
     }
 
     /** The number of the message at an offset of the commit log; -1 if the reference lacks it. */

@@ -74,15 +74,13 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
     }
 
     private CompletionStage<Optional<Found>> read(Broker broker, long position) {
-        return cluster.calls()
-                .messageAt(broker, position)
-                .thenCompose(stored -> {
-                    Optional<Found> found = stored.flatMap(each -> found(each, broker, position));
-                    String reference = stored.map(Reference::idIn).orElse(null);
-                    return found.isEmpty() || reference == null
-                            ? CompletableFuture.completedStage(found)
-                            : referenced(found.get(), broker, reference).thenApply(Optional::of);
-                });
+        return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
+            Optional<Found> found = stored.flatMap(each -> found(each, broker, position));
+            String reference = stored.map(Reference::idIn).orElse(null);
+            return found.isEmpty() || reference == null
+                    ? CompletableFuture.completedStage(found)
+                    : referenced(found.get(), broker, reference).thenApply(Optional::of);
+        });
     }
 
     /** A message of a burst has its light queues, and its position in them, from its reference. */
@@ -93,9 +91,11 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
                 : index.findAtSlave(broker, Reference.topicOf(id), Reference.keyOf(id));
         return search.thenCompose(position -> position.isEmpty()
                 ? CompletableFuture.completedStage(original)
-                : cluster.calls().messageAt(broker, position.get()).thenApply(stored -> stored.map(Reference::decode)
-                        .map(reference -> seenThrough(reference, position.get(), original))
-                        .orElse(original)));
+                : cluster.calls()
+                        .messageAt(broker, position.get())
+                        .thenApply(stored -> stored.map(Reference::decode)
+                                .map(reference -> seenThrough(reference, position.get(), original))
+                                .orElse(original)));
     }
 
     private static Found seenThrough(Reference reference, long position, Found original) {
@@ -108,7 +108,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
                 .map(MessageCodec::queueName)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
-        return new Found(original.message(), original.broker(), position + number, original.storedAtMillis(), queues, true);
+        return new Found(
+                original.message(), original.broker(), position + number, original.storedAtMillis(), queues, true);
     }
 
     private static Optional<Found> found(MessageExt stored, Broker broker, long position) {

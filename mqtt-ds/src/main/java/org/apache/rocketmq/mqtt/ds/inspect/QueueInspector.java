@@ -82,7 +82,9 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return BrokerQuestion.ask(
                 known,
                 () -> offsetOf(address, from)
-                        .thenCombine(offsetOf(address, end), (first, last) -> count(address, first, Math.max(0, last - first), from, end))
+                        .thenCombine(
+                                offsetOf(address, end),
+                                (first, last) -> count(address, first, Math.max(0, last - first), from, end))
                         .thenCompose(counted -> counted.thenApply(Waiting::messages)));
     }
 
@@ -105,9 +107,13 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                         long position = queue.broker().positionOf(stored.getCommitLogOffset());
                         Reference reference = Reference.decode(stored);
                         List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.topic());
-                        messages += numbers.stream().filter(number -> position + number >= from && position + number < end).count();
+                        messages += numbers.stream()
+                                .filter(number -> position + number >= from && position + number < end)
+                                .count();
                     }
-                    return new Waiting(counted >= entries ? messages : messages * entries / counted, read.get(0).getStoreTimestamp());
+                    return new Waiting(
+                            counted >= entries ? messages : messages * entries / counted,
+                            read.get(0).getStoreTimestamp());
                 });
     }
 
@@ -182,7 +188,9 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return cluster.calls().maxOffsetIfExists(queue).thenCompose(end -> {
             long last = end.orElse(0L);
             return read(queue, Math.max(0, last - most), last, new ArrayList<>(), last <= most)
-                    .thenApply(all -> all.entries().size() <= most ? all : new Recent(all.entries().subList(0, most), false));
+                    .thenApply(all -> all.entries().size() <= most
+                            ? all
+                            : new Recent(all.entries().subList(0, most), false));
         });
     }
 
@@ -221,13 +229,15 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         long position = queue.broker().positionOf(stored.getCommitLogOffset());
         Reference reference = Reference.decode(stored);
         if (reference == null) {
-            return CompletableFuture.completedStage(entryOf(queue, stored, position).toList());
+            return CompletableFuture.completedStage(
+                    entryOf(queue, stored, position).toList());
         }
         List<Integer> numbers = reference.numbersIn(queue.topic());
         return new ReferencedMessages(cluster.calls(), queue.broker())
                 .read(numbers.stream().map(reference.targets()::get).toList())
                 .thenApply(read -> numbers.stream()
-                        .flatMap(number -> entryOf(queue, ReferencedMessages.messageOf(reference, number, read), position + number))
+                        .flatMap(number -> entryOf(
+                                queue, ReferencedMessages.messageOf(reference, number, read), position + number))
                         .toList());
     }
 

@@ -84,7 +84,8 @@ final class BatchSender {
     }
 
     private CompletionStage<List<SendResponse>> requestFor(QueueAddress queue, List<Group> groups) {
-        List<Content> messages = groups.stream().flatMap(group -> group.messages.stream()).toList();
+        List<Content> messages =
+                groups.stream().flatMap(group -> group.messages.stream()).toList();
         // in a stage, to handle exceptions, too
         return CompletableFuture.completedStage(messages).thenCompose(all -> request(queue, all));
     }

@@ -73,7 +73,9 @@ final class BurstWriter {
                 originals.add(senders.submit(each.original().sender(), original));
             }
         });
-        return Stages.all(originals.stream().map(each -> each.<Void>handle((stored, fault) -> null)).toList())
+        return Stages.all(originals.stream()
+                        .map(each -> each.<Void>handle((stored, fault) -> null))
+                        .toList())
                 .thenCompose(answered -> addToQueues(id, burst));
     }
 
@@ -137,8 +139,13 @@ final class BurstWriter {
             }
             targets.add(targetOf(each));
         }
-        recent.add(id, broker, messages.stream().map(each -> each.publication().message()).toList());
-        BooleanSupplier permit = () -> messages.stream().allMatch(each -> each.publication().original().outgoing().permit.getAsBoolean());
+        recent.add(
+                id,
+                broker,
+                messages.stream().map(each -> each.publication().message()).toList());
+        BooleanSupplier permit = () -> messages.stream()
+                .allMatch(
+                        each -> each.publication().original().outgoing().permit.getAsBoolean());
         String key = Reference.keyOf(id);
         Outgoing reference = senders.outgoing(new Reference(id, targets, bits).encode(), new Once(key, false, permit));
         reference.bindTo(broker);
@@ -183,12 +190,14 @@ final class BurstWriter {
         if (reference.isUnanswered()) {
             senders.announce(queues, broker, ArrivalListener.UNKNOWN, null);
         }
-        GatewayException fault = new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
+        GatewayException fault =
+                new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
         boolean comesAgain = false;
         for (Unlisted each : messages) {
             Publication publication = each.publication();
             Once once = publication.deduplication();
-            comesAgain |= once != null && (reference.isUnanswered() || !once.permit().getAsBoolean());
+            comesAgain |=
+                    once != null && (reference.isUnanswered() || !once.permit().getAsBoolean());
             if (publication.isAtMostOnce() ? reference.isUnanswered() : comesAgain) {
                 publication.finish(fault);
             }
@@ -197,7 +206,9 @@ final class BurstWriter {
 
     private CompletionStage<Void> addAlone(Unlisted message) {
         Publication publication = message.publication();
-        CompletionStage<Void> added = message.stored().wasFound() ? addToQueuesIfMissing(publication, message.stored()) : copy(publication, false);
+        CompletionStage<Void> added = message.stored().wasFound()
+                ? addToQueuesIfMissing(publication, message.stored())
+                : copy(publication, false);
         return added.handle((done, fault) -> {
             publication.finish(fault);
             if (publication.comesAgainAfter(fault)) {
@@ -225,12 +236,17 @@ final class BurstWriter {
         if (!stored.wasFound() || publication.original().queues().isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        return senders.context().calls().messageAt(stored.broker(), stored.position()).thenCompose(found -> {
-            String id = found.map(Reference::idIn).orElse(null);
-            return id == null
-                    ? CompletableFuture.completedStage(null)
-                    : isReferenced(id, stored).thenCompose(is -> is ? CompletableFuture.completedStage(null) : copy(publication, true));
-        });
+        return senders.context()
+                .calls()
+                .messageAt(stored.broker(), stored.position())
+                .thenCompose(found -> {
+                    String id = found.map(Reference::idIn).orElse(null);
+                    return id == null
+                            ? CompletableFuture.completedStage(null)
+                            : isReferenced(id, stored)
+                                    .thenCompose(is ->
+                                            is ? CompletableFuture.completedStage(null) : copy(publication, true));
+                });
     }
 
     private CompletionStage<Boolean> isReferenced(String id, Stored message) {
@@ -240,7 +256,8 @@ final class BurstWriter {
         String key = Reference.keyOf(id);
         return context.topics()
                 .resolve(topic)
-                .thenCompose(queues -> context.duplicates().find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key))
+                .thenCompose(queues ->
+                        context.duplicates().find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key))
                 .thenCompose(found -> found.isEmpty()
                         ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
                         : context.calls().messageAt(broker, found.get().position()))

@@ -69,13 +69,13 @@ public final class LmqMessageStore implements MessageStore {
         this.queues = directories.queues();
         this.tracer = tracer;
         SendContext context = new SendContext(
- new ConcurrentHashMap<>(),
+                new ConcurrentHashMap<>(),
                 directories.topics(),
                 cluster.calls(),
                 new BatchSender(cluster.calls().sends(), settings.sendTimeout().toMillis()),
                 new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refresh, scheduler, meters),
                 cluster::possible,
-settings.brokerChoice(),
+                settings.brokerChoice(),
                 scheduler,
                 pauses,
                 settings.sendTimeout().toMillis(),
@@ -92,7 +92,8 @@ settings.brokerChoice(),
         meters.gauge("mqtt_store_pending_bytes", pendingBytes::get);
     }
 
-    public record Directories(ParentTopics parents, TopicDirectory topics, QueueDirectory queues, RecentBursts bursts) {}
+    public record Directories(
+            ParentTopics parents, TopicDirectory topics, QueueDirectory queues, RecentBursts bursts) {}
 
     @Override
     public CompletionStage<Void> append(Message message) {
@@ -149,7 +150,12 @@ settings.brokerChoice(),
         MessageCodec.Encoded encoded = MessageCodec.encode(message);
         encoded.properties().putAll(properties);
         OrderedSender.Key sender = new OrderedSender.Key(settings.retryTopic(), message.topic(), client);
-        Publication copy = new Publication(message, List.of(senders.prepare(sender, encoded, List.of(target), null)), null, null, new CompletableFuture<>());
+        Publication copy = new Publication(
+                message,
+                List.of(senders.prepare(sender, encoded, List.of(target), null)),
+                null,
+                null,
+                new CompletableFuture<>());
         return withMemory(copy, () -> storeAtOnce(copy));
     }
 
@@ -158,9 +164,13 @@ settings.brokerChoice(),
         QueueName queue = LmqNames.ofNodeQueue(node);
         TopicName topic = new TopicName(settings.notifyRetryTopic() + '/' + Integer.toHexString(node.hashCode()));
         Message message = new Message(topic, notices, Qos.AT_LEAST_ONCE, false, null);
-        Publication.Send send = senders.prepare(keyOf(settings.notifyRetryTopic(), message), MessageCodec.encode(message), List.of(queue), null);
+        Publication.Send send = senders.prepare(
+                keyOf(settings.notifyRetryTopic(), message), MessageCodec.encode(message), List.of(queue), null);
         Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
-        return withMemory(notice, () -> senders.submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> notice.finish(fault)));
+        return withMemory(
+                notice,
+                () -> senders.submit(send.sender(), send.outgoing())
+                        .whenComplete((stored, fault) -> notice.finish(fault)));
     }
 
     /**
@@ -209,7 +219,8 @@ settings.brokerChoice(),
     }
 
     private PublisherSequence sequenceOf(ClientId publisher) {
-        return sequences.computeIfAbsent(publisher, key -> new PublisherSequence(senders, bursts, ended -> sequences.remove(key, ended)));
+        return sequences.computeIfAbsent(
+                publisher, key -> new PublisherSequence(senders, bursts, ended -> sequences.remove(key, ended)));
     }
 
     /** Keeps only the order of the message's topic. */
@@ -231,7 +242,8 @@ settings.brokerChoice(),
         if (full != null) {
             return CompletableFuture.failedStage(full);
         }
-        CompletionStage<Void> done = publication.done().whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
+        CompletionStage<Void> done =
+                publication.done().whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
         start.run();
         return done;
     }

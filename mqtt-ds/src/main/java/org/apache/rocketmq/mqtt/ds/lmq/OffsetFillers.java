@@ -78,6 +78,8 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored) {
     }
 
     static boolean isFiller(MessageExt stored) {
-        return MessageCodec.isFromGateway(stored) && Reference.NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC)) && Reference.sizeOf(stored) == 0;
+        return MessageCodec.isFromGateway(stored)
+                && Reference.NO_TOPIC.equals(stored.getUserProperty(MessageProperties.TOPIC))
+                && Reference.sizeOf(stored) == 0;
     }
 }

@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param history null if subscribers must read the message from the broker
  * @param done completes when the message is stored and announced
  */
-record Publication(Message message, List<Send> sends, @Nullable Once deduplication, @Nullable PublishHistory history, CompletableFuture<Void> done) {
+record Publication(
+        Message message,
+        List<Send> sends,
+        @Nullable Once deduplication,
+        @Nullable PublishHistory history,
+        CompletableFuture<Void> done) {
 
     /** One RocketMQ message and its light queues. */
     record Send(OrderedSender.Key sender, Outgoing outgoing, List<QueueName> queues) {}

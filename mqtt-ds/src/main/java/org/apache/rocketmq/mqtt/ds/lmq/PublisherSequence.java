@@ -102,7 +102,9 @@ final class PublisherSequence {
         if (burst.isEmpty()) {
             waiting.removeFirst();
             // The search for a repeated message may end with a copy, which later messages must not overtake.
-            openSender = next.original().outgoing().mayBeStored() ? null : next.original().sender();
+            openSender = next.original().outgoing().mayBeStored()
+                    ? null
+                    : next.original().sender();
             lastQueues = next.hasCopies() ? null : next.original().queues();
             return () -> store(next);
         }
@@ -133,7 +135,9 @@ final class PublisherSequence {
                 nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
             }
             bytes += each.weight();
-            boolean fits = burst.size() < Reference.MOST && bytes <= MOST_BYTES_IN_BURST && DispatchLists.fit(queues.size(), nameBytes);
+            boolean fits = burst.size() < Reference.MOST
+                    && bytes <= MOST_BYTES_IN_BURST
+                    && DispatchLists.fit(queues.size(), nameBytes);
             if (!fits || each.hasCopies() || each.original().outgoing().mayBeStored()) {
                 break;
             }

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
-record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers, RecentBursts bursts) {
+record QueueReader(
+        BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers, RecentBursts bursts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
@@ -64,7 +65,9 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
                 }
                 queue.broker().sawMessageAt(position);
             }
-            if (lag > 0 && first + messages.size() == response.max() && queue.broker().takesMessages()) {
+            if (lag > 0
+                    && first + messages.size() == response.max()
+                    && queue.broker().takesMessages()) {
                 fillers.store(queue, lag);
             }
             return resolve(references, messages).thenApply(resolved -> new ReadResult(response, first, messages));
@@ -84,7 +87,8 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
                 replace(each, entries, known::get);
             } else {
                 unknown.add(each);
-                each.numbers.forEach(number -> targets.add(each.reference.targets().get(number)));
+                each.numbers.forEach(
+                        number -> targets.add(each.reference.targets().get(number)));
             }
         }
         if (unknown.isEmpty()) {
@@ -102,7 +106,8 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
 
     private void replace(Unresolved unresolved, List<StoredMessage> entries, IntFunction<@Nullable Message> messages) {
         StoredMessage entry = entries.get(unresolved.index);
-        long firstPosition = entry.commitLogOffset() - (unresolved.reference.targets().size() - 1);
+        long firstPosition =
+                entry.commitLogOffset() - (unresolved.reference.targets().size() - 1);
         List<StoredMessage> parts = new ArrayList<>(unresolved.numbers.size());
         for (int number : unresolved.numbers) {
             Message message = messages.apply(number);
@@ -112,7 +117,9 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
                 parts.add(new StoredMessage(message, -1L - number, firstPosition + number, entry.storedAtMillis()));
             }
         }
-        entries.set(unresolved.index, StoredMessage.ofParts(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis(), parts));
+        entries.set(
+                unresolved.index,
+                StoredMessage.ofParts(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis(), parts));
     }
 
     /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
@@ -185,7 +192,8 @@ record QueueReader(BrokerCalls calls, QueueAddress queue, LmqMeters meters, Offs
                 return CompletableFuture.completedStage(Optional.empty());
             }
             long last = position - number + reference.targets().size() - 1;
-            List<StoredMessage> entry = new ArrayList<>(List.of(StoredMessage.undeliverable(0, last, found.orElseThrow().getStoreTimestamp())));
+            List<StoredMessage> entry = new ArrayList<>(List.of(
+                    StoredMessage.undeliverable(0, last, found.orElseThrow().getStoreTimestamp())));
             return resolve(List.of(new Unresolved(0, reference, List.of(number))), entry)
                     .thenApply(resolved -> entry.get(0).parts().stream().findFirst());
         });

@@ -13,7 +13,8 @@ record QueueReaderContext(
         long holdMillis,
         QueueWindow.Memory memory,
         LmqMeters meters,
-        Function<Broker, CompletionStage<?>> refresh, OtherQueues otherQueues) {
+        Function<Broker, CompletionStage<?>> refresh,
+        OtherQueues otherQueues) {
 
     /** Learns of a message that the reader of another queue has found before it was announced. */
     @FunctionalInterface

@@ -31,7 +31,11 @@ record Senders(SendContext context, StoreSettings settings, Cluster cluster, Arr
     private static final long OWN_STREAM = 0;
 
     /** Prepares a message for some light queues. Its time to be stored begins now. */
-    Send prepare(OrderedSender.Key sender, MessageCodec.Encoded encoded, List<QueueName> queues, @Nullable Once deduplication) {
+    Send prepare(
+            OrderedSender.Key sender,
+            MessageCodec.Encoded encoded,
+            List<QueueName> queues,
+            @Nullable Once deduplication) {
         if (!queues.isEmpty()) {
             encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
         }
@@ -45,7 +49,9 @@ record Senders(SendContext context, StoreSettings settings, Cluster cluster, Arr
                 new OrderedSender.Key(settings.dispatchTopic(), message.topic(), message.publisher()),
                 MessageCodec.encode(message),
                 queues,
-                deduplication == null ? null : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+                deduplication == null
+                        ? null
+                        : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
     }
 
     /** @param deduplication has the unique key of the message */

@@ -360,7 +360,8 @@ final class SharedQueueReader implements SharedQueue {
         for (int i = 0; i < result.messages().size(); i++) {
             StoredMessage entry = result.messages().get(i);
             if (!entry.parts().isEmpty() || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
-                MessageCodec.indexedQueues(result.response().messages().get(i)).forEach(name -> latest.put(name, entry.commitLogOffset()));
+                MessageCodec.indexedQueues(result.response().messages().get(i))
+                        .forEach(name -> latest.put(name, entry.commitLogOffset()));
             }
         }
         latest.remove(name().value());

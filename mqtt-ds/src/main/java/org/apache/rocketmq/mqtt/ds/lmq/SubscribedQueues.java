@@ -51,7 +51,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     public SubscribedQueues(
             StoreSettings settings,
             Cluster cluster,
-RecentBursts bursts,
+            RecentBursts bursts,
             Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
             Scheduler scheduler,
             Meters meters) {
@@ -66,7 +66,8 @@ RecentBursts bursts,
                 settings.pullHold().toMillis(),
                 memory,
                 new LmqMeters(meters),
-                cluster.commitLogs()::refresh, this::expect);
+                cluster.commitLogs()::refresh,
+                this::expect);
         for (Source source : Source.values()) {
             arrivals.put(
                     source,

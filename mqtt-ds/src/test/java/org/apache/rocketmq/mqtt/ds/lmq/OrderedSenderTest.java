@@ -105,7 +105,7 @@ final class OrderedSenderTest {
                 new BatchSender(calls.sends(), 1_000),
                 new DuplicateCheck(calls, broker -> CompletableFuture.completedStage(null), delayed, meters),
                 List::of,
-BrokerChoice.FIRST_LEVEL,
+                BrokerChoice.FIRST_LEVEL,
                 delayed,
                 new PauseDetector(),
                 1_000,

@@ -241,7 +241,8 @@ final class SendAnswersTest {
                 new LmqMessageStore.Directories(
                         new ParentTopics("default", Set.of()),
                         new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                        new QueueDirectory(routes), new RecentBursts()),
+                        new QueueDirectory(routes),
+                        new RecentBursts()),
                 scheduler,
                 new PauseDetector(),
                 (queue, at, position, content, source) -> {},

@@ -75,7 +75,8 @@ final class SharedQueueReaderTest {
                 cluster.calls(),
                 QueueAddress.ofLightQueue(broker, QUEUE.value()),
                 lmqMeters,
-                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")), new RecentBursts());
+                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")),
+                new RecentBursts());
         reader = new SharedQueueReader(
                 subscribed,
                 calls,
@@ -85,7 +86,8 @@ final class SharedQueueReaderTest {
                         HOLD_MILLIS,
                         new QueueWindow.Memory(1_000_000),
                         lmqMeters,
-                        cluster.commitLogs()::refresh, (queue, at, position) -> {}));
+                        cluster.commitLogs()::refresh,
+                        (queue, at, position) -> {}));
     }
 
     @AfterEach

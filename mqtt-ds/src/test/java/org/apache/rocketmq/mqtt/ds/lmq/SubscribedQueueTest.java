@@ -121,14 +121,16 @@ final class SubscribedQueueTest {
                         Brokers.silent(),
                         QueueAddress.ofLightQueue(at, QUEUE.value()),
                         meters,
-                        new OffsetFillers(Brokers.silent(), "MQTT_DISPATCH", new CountingMeters().counter("fillers")), new RecentBursts()),
+                        new OffsetFillers(Brokers.silent(), "MQTT_DISPATCH", new CountingMeters().counter("fillers")),
+                        new RecentBursts()),
                 from,
                 new QueueReaderContext(
                         scheduler,
                         0,
                         new QueueWindow.Memory(1),
                         meters,
-                        asked -> CompletableFuture.completedStage(null), (queue, broker, position) -> {}));
+                        asked -> CompletableFuture.completedStage(null),
+                        (queue, broker, position) -> {}));
     }
 
     private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {
