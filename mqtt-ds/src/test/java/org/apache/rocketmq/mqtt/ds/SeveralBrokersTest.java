@@ -266,7 +266,8 @@ final class SeveralBrokersTest {
     private DataServer server(EmbeddedProcess rocketMq) {
         TestSettings settings = new TestSettings(rocketMq.namesrvAddr());
         DataServer server = open.add(new DataServer(
-                settings.storeTimeout(Duration.ofSeconds(60))
+                settings.brokerChoice(BrokerChoice.TOPIC)
+                        .storeTimeout(Duration.ofSeconds(60))
                         .refreshInterval(Duration.ofMillis(300))
                         .build(),
                 TestSettings.singleNode(routes, metadata, metadata),

@@ -25,6 +25,7 @@ public final class TestSettings {
     private Duration sweepInterval = Duration.ofSeconds(30);
     private Duration refreshInterval = Duration.ofSeconds(10);
     private boolean awaitsSlave;
+    private BrokerChoice brokerChoice = BrokerChoice.FIRST_LEVEL;
 
     public TestSettings(String nameServer) {
         this.nameServer = nameServer;
@@ -52,6 +53,11 @@ public final class TestSettings {
 
     TestSettings refreshInterval(Duration changed) {
         refreshInterval = changed;
+        return this;
+    }
+
+    TestSettings brokerChoice(BrokerChoice changed) {
+        brokerChoice = changed;
         return this;
     }
 
@@ -86,6 +92,7 @@ public final class TestSettings {
                 sweepInterval,
                 refreshInterval,
                 awaitsSlave,
-                true);
+                true,
+                brokerChoice);
     }
 }

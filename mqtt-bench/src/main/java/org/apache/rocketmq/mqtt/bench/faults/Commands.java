@@ -138,6 +138,7 @@ record Commands(Layout layout, Path distribution, Path work, boolean deliverFrom
                 values.put("MQTT_NODE_NAME", node.toString());
                 values.put("MQTT_AUTH", "anonymous");
                 values.put("MQTT_DELIVER_FROM_MEMORY", Boolean.toString(deliverFromMemory));
+                values.put("MQTT_BROKER_BY", "publisher"); // all topics have one first level, and all brokers need load
                 values.put("MQTT_BIND_ADDRESS", layout.address(node));
                 values.put("MQTT_MQTT_PORT", Integer.toString(layout.port(Port.MQTT)));
                 values.put("MQTT_EXPORTER_ADDRESS", layout.address(node));

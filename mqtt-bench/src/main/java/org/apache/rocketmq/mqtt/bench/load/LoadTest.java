@@ -37,6 +37,16 @@ public record LoadTest(String name) implements Scenario {
         }
         if (name.equals("throughput")) {
             int pairs = options.number("pairs");
+            if (options.number("topics") > 1) {
+                return Topology.ofSeveralTopics(
+                        prefix,
+                        pairs,
+                        options.number("topics"),
+                        options.number("subs"),
+                        options.on("wildcard"),
+                        qos,
+                        options.subscribeQos());
+            }
             int subscribers = pairs * options.number("subs");
             return Topology.of(prefix, pairs, pairs, subscribers, false, qos, options.subscribeQos());
         }
@@ -59,7 +69,8 @@ public record LoadTest(String name) implements Scenario {
         long end = from + options.nanos("seconds");
         Timings.Phase phase = clients.timings().begin(from);
         if (isClosedLoop(options)) {
-            DeliveryWindow.of(options, clients).publishUntil(end);
+            DeliveryWindow.of(options, clients, name.equals("throughput") ? options.number("topics") : 1)
+                    .publishUntil(end);
         } else {
             Pacer.run(options.number("rate"), start, end, clients::send);
         }

@@ -102,6 +102,38 @@ public record Topology(List<Topic> topics, List<Subscriber> subscribers) {
         return new Topology(topics, subscribers);
     }
 
+    /**
+     * Each publisher has several topics, and subscribers of its own that get all of them.
+     *
+     * @param wildcard whether they have one filter, and not one for each topic
+     */
+    public static Topology ofSeveralTopics(
+            String prefix,
+            int publishers,
+            int topicsEach,
+            int subscribersEach,
+            boolean wildcard,
+            int qos,
+            int filterQos) {
+        List<Topic> topics = IntStream.range(0, publishers * topicsEach)
+                .mapToObj(i -> new Topic(prefix + "/" + i % publishers + "/" + i / publishers, i % publishers, qos))
+                .toList();
+        List<Subscriber> subscribers = new ArrayList<>();
+        for (int i = 0; i < publishers * subscribersEach; i++) {
+            int publisher = i % publishers;
+            Filter all = wildcard(
+                    topics, prefix + "/" + publisher + "/+", filterQos, topic -> topic.publisher() == publisher);
+            subscribers.add(new Subscriber(
+                    true,
+                    wildcard
+                            ? List.of(all)
+                            : all.flows().stream()
+                                    .map(flow -> exact(topics, flow, filterQos))
+                                    .toList()));
+        }
+        return new Topology(topics, subscribers);
+    }
+
     private static Filter exact(List<Topic> topics, int flow, int qos) {
         return new Filter(topics.get(flow).name(), qos, List.of(flow));
     }
