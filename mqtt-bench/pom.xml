@@ -20,7 +20,7 @@
       <artifactId>mqtt-common</artifactId>
     </dependency>
     <dependency>
-      <!-- packets of hostile clients, and stores in memory -->
+      <!-- packets of hostile clients, generated programs, and stores in memory -->
       <groupId>${project.groupId}</groupId>
       <artifactId>mqtt-common</artifactId>
       <type>test-jar</type>

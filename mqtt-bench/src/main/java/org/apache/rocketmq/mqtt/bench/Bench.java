@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.bench.load.Scenario;
 import org.apache.rocketmq.mqtt.bench.load.SharedTest;
 import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
+import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
 import org.apache.rocketmq.mqtt.bench.servers.ServersTest;
 
 /** Runs one scenario. Exit code 0: no fault; 1: a fault, which the report names; 2: the command line is wrong. */
@@ -52,6 +53,7 @@ public final class Bench {
         scenarios.put("faults", new FaultTest());
         scenarios.put("stress", new StressTest());
         scenarios.put("cross", new CrossGatewayTest());
+        scenarios.put("differences", new DifferencesTest());
         scenarios.put("servers", new ServersTest(Map.copyOf(scenarios)));
         return scenarios;
     }

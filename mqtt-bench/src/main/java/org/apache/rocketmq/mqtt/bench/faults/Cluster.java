@@ -31,7 +31,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 
 /** All processes of one run and the proxies between them. Safe for any thread; the processes end with it. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
     private static final int REQUEST_MILLIS = 2_000;
 
     private final Layout layout;
@@ -50,7 +50,7 @@ final class Cluster implements AutoCloseable {
      * @param slaves whether the first broker has a slave
      * @param proxied whether links can be cut and slowed
      */
-    static Cluster start(Options options, int gateways, int brokers, boolean slaves, boolean proxied)
+    public static Cluster start(Options options, int gateways, int brokers, boolean slaves, boolean proxied)
             throws IOException, UsageException {
         Path distribution = options.folder("distribution");
         Path work = options.folder("work");
@@ -130,12 +130,15 @@ final class Cluster implements AutoCloseable {
     }
 
     /** The gateways, through their links if there are any. */
-    MqttServers servers(Options options, int timeoutMillis) {
-        List<InetSocketAddress> gateways = layout.nodes(Role.GATEWAY).stream()
+    public List<InetSocketAddress> gateways() {
+        return layout.nodes(Role.GATEWAY).stream()
                 .map(gateway -> layout.way(new Link(Layout.CLIENTS, gateway)))
                 .toList();
+    }
+
+    MqttServers servers(Options options, int timeoutMillis) {
         return new MqttServers(
-                gateways, MqttServers.Login.ANONYMOUS, Transport.TCP, timeoutMillis, options.number("loops"), false);
+                gateways(), MqttServers.Login.ANONYMOUS, Transport.TCP, timeoutMillis, options.number("loops"), false);
     }
 
     /** @param path of a gateway or a metadata member, for example "/metrics" */

@@ -154,15 +154,22 @@ public final class Options {
     /** @param ports separated by commas */
     public MqttServers servers(String ports, Transport transport) throws UsageException {
         List<InetSocketAddress> nodes = new ArrayList<>();
+        ports(ports).forEach(port -> nodes.add(new InetSocketAddress(get("host"), port)));
+        MqttServers.Login login = new MqttServers.Login(get("user"), get("password"), get("secret-key"));
+        boolean mqtt5 = known.containsKey("mqtt") && get("mqtt").equals("5");
+        return new MqttServers(nodes, login, transport, MqttServers.TIMEOUT_MILLIS, number("loops"), mqtt5);
+    }
+
+    /** @param ports separated by commas */
+    public static List<Integer> ports(String ports) throws UsageException {
+        List<Integer> numbers = new ArrayList<>();
         for (String port : ports.split(",", -1)) {
             if (!new Option("1..65535", "", "").allows(port)) {
                 throw new UsageException("--port: " + port + " (expected: 1..65535)");
             }
-            nodes.add(new InetSocketAddress(get("host"), Integer.parseInt(port)));
+            numbers.add(Integer.parseInt(port));
         }
-        MqttServers.Login login = new MqttServers.Login(get("user"), get("password"), get("secret-key"));
-        boolean mqtt5 = known.containsKey("mqtt") && get("mqtt").equals("5");
-        return new MqttServers(nodes, login, transport, MqttServers.TIMEOUT_MILLIS, number("loops"), mqtt5);
+        return numbers;
     }
 
     public String topicPrefix(String scenario) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.rocketmq.mqtt.bench.load.Options;
 
 /** What is compared. */
 enum Server {
@@ -31,17 +32,14 @@ enum Server {
         return mainClass.isEmpty();
     }
 
-    /**
-     * Starts it in the foreground.
-     *
-     * @param libraries has a folder with the name of the main class for each other server
-     */
-    List<String> command(Path distribution, Path libraries, Path home, int port) {
+    /** Starts it in the foreground. The option "libraries" has a folder for each other server, named as its main class. */
+    List<String> command(Options options, Path home, int port) throws Options.UsageException {
         if (isOwn()) {
-            return List.of(distribution.resolve("bin/mqtt.sh").toString(), "start", "--embedded", "--foreground");
+            Path script = options.folder("distribution").resolve("bin/mqtt.sh");
+            return List.of(script.toString(), "start", "--embedded", "--foreground");
         }
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classes = libraries.resolve(mainClass).toString();
+        String classes = options.folder("libraries").resolve(mainClass).toString();
         // servers.sh finds processes by their home
         return List.of(java, HEAP, "-Dmqtt.home=" + home, "-cp", classes + ":" + classes + "/*", mainClass, "" + port);
     }

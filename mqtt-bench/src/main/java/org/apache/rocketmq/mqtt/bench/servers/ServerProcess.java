@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.bench.load.Pacer;
  *
  * @param clientArguments by which the clients of a scenario find it
  */
-record ServerProcess(Path home, Process process, List<String> clientArguments) implements AutoCloseable {
+record ServerProcess(Path home, Process process, int port, List<String> clientArguments) implements AutoCloseable {
     private static final int START_SECONDS = 60;
     private static final int STOP_SECONDS = 60;
 
@@ -34,8 +34,7 @@ record ServerProcess(Path home, Process process, List<String> clientArguments) i
         List<Integer> ports = FreePorts.find(4);
         int port = ports.get(0);
         File log = home.resolve("process.out").toFile();
-        ProcessBuilder builder = new ProcessBuilder(
-                        server.command(options.folder("distribution"), options.folder("libraries"), home, port))
+        ProcessBuilder builder = new ProcessBuilder(server.command(options, home, port))
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log);
@@ -57,7 +56,7 @@ record ServerProcess(Path home, Process process, List<String> clientArguments) i
         List<String> clientArguments = server == Server.ROCKETMQ
                 ? List.of("--namesrv", "127.0.0.1:" + ports.get(2))
                 : List.of("--port", "" + port);
-        return new ServerProcess(home, process, clientArguments);
+        return new ServerProcess(home, process, port, clientArguments);
     }
 
     /** Without the archives of classes that servers.sh has written, a process would write them during the work. */
@@ -79,6 +78,11 @@ record ServerProcess(Path home, Process process, List<String> clientArguments) i
         } catch (IOException notYet) {
             return false;
         }
+    }
+
+    /** Moves the logs of the gateway into a folder, so that they are not deleted with its data. */
+    void keepLogs(Path folder) throws IOException {
+        Files.move(home.resolve("logs"), folder.resolve("logs"));
     }
 
     /** Stops it and deletes its data. */
