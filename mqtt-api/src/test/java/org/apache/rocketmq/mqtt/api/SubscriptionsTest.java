@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.net.http.HttpResponse;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 
 final class SubscriptionsTest extends TwoGateways {
@@ -37,6 +42,22 @@ final class SubscriptionsTest extends TwoGateways {
         assertThat(send(one, "GET", "/subscriptions/" + id + "?after=1", "ReceivedPage")
                         .getAsJsonArray("items"))
                 .isEmpty();
+    }
+
+    @Test
+    void receivesTheMessagesOfABurst() throws Exception {
+        String id = subscribe("plant/%23");
+        one.messages.appendTogether(Stream.of("plant/1", "other", "plant/2")
+                .map(topic -> new Message(new TopicName(topic), Payload.ofUtf8("on"), Qos.AT_LEAST_ONCE, false, null))
+                .toList());
+
+        JsonObject page = send(one, "GET", "/subscriptions/" + id, "ReceivedPage");
+
+        assertThat(page.getAsJsonArray("items"))
+                .extracting(item -> item.getAsJsonObject().toString())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("plant/1"),
+                        second -> assertThat(second).contains("plant/2"));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +26,8 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.junit.jupiter.api.AfterAll;
@@ -156,6 +159,31 @@ final class PublisherOrderTest {
                 .isEqualTo(4);
         assertThat(done(b.server.inspector().count(queue, broker, 0, position.at(broker))))
                 .isEqualTo(6);
+    }
+
+    @Test
+    void readsOnlySomeLargeBurstsAtOnce() throws Exception {
+        TopicFilter filter = new TopicFilter(parent + "/#");
+        done(a.routes.add(filter));
+        StartPoint from = done(a.server.queues().startPoint(filter));
+        done(Stages.all(burst(() -> IntStream.range(1, 31)
+                .mapToObj(i -> a.server
+                        .store()
+                        .append(new Message(
+                                new TopicName(parent + "/" + i),
+                                Payload.of(new byte[70_000]),
+                                Qos.AT_LEAST_ONCE,
+                                false,
+                                publisher)))
+                .toList())));
+        assertThat(references()).isEqualTo(10);
+        CompletableFuture<SharedQueue> queue = new CompletableFuture<>();
+        LightQueues.Interest interest =
+                b.server.queues().resume(b.server.queues().queueOf(filter), from, queue::complete, Runnable::run);
+        try (interest) {
+            await().atMost(20, SECONDS).until(() -> done(queue).window().end() == 11);
+            assertThat(done(done(queue).fetch(1, 32)).messages()).hasSize(2);
+        }
     }
 
     @Test

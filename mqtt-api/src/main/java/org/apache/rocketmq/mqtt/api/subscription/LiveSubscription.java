@@ -84,10 +84,15 @@ public final class LiveSubscription implements QueueListener, AutoCloseable {
         }
         for (; next < window.end(); next++) {
             StoredMessage message = window.get(next);
-            mark = message.commitLogOffset() + 1;
             if (message.isDeliverable()) {
                 received.add(message);
             }
+            for (StoredMessage part : message.parts()) {
+                if (part.commitLogOffset() >= mark) {
+                    received.add(part);
+                }
+            }
+            mark = message.commitLogOffset() + 1;
         }
         positionByBroker.put(queue.broker(), new Position(window.generation(), next, mark));
     }

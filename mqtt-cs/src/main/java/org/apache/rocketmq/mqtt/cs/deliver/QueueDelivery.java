@@ -109,13 +109,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** See {@link Cursor#nextPosition}. */
     long nextPosition() {
-        isUnreadable = isUnreadable && peek() == null;
-        if (isUnreadable) {
-            return Cursor.NONE;
-        }
-        return Math.min(
+        long position = Math.min(
                 cursor == null ? subscription.expectedFrom(broker) : cursor.nextPosition(),
                 subscription.unroutedFrom(broker));
+        isUnreadable = isUnreadable && position != Cursor.NONE && peek() == null;
+        return isUnreadable ? Cursor.NONE : position;
     }
 
     @Nullable

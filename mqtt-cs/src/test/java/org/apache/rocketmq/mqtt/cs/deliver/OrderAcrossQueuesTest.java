@@ -130,6 +130,28 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void waitsAgainForAQueueThatHasRecovered() {
+        client.subscribe("a", 0);
+        client.subscribe("b", 0);
+        client.drop();
+        fakes.routeAdds.shut();
+        client = connect();
+        gateway.store("b", "early", 0);
+        gateway.store("b", "later", 0);
+        gateway.pass(QueueMerge.LONGEST_WAIT);
+        gateway.pass(QueueMerge.LONGEST_WAIT);
+        assertThat(client.payloads()).containsExactly("early", "later");
+        fakes.routeAdds.open();
+        gateway.run();
+        announce("a", "first");
+        announce("b", "second");
+        read("b", 1);
+        assertThat(client.payloads()).isEmpty();
+        read("a", 1);
+        assertThat(client.payloads()).containsExactly("first", "second");
+    }
+
+    @Test
     void stopsWaitingForAQueueWhenItsSubscriptionEnds() {
         client.subscribe("a", 0);
         client.subscribe("b", 0);

@@ -40,6 +40,7 @@ public final class Broker {
     private final long lastRunMark;
     private final InterruptedSends interruptedSends = new InterruptedSends();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
+    private final RequestQueue referenceReads = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
     private volatile boolean suspect;
@@ -206,6 +207,11 @@ public final class Broker {
     /** For the searches in all queues, of which thousands start when a fleet of clients returns. */
     public RequestQueue offsetSearches() {
         return offsetSearches;
+    }
+
+    /** For the messages that references name. Live deliveries need them, so they do not wait behind searches. */
+    RequestQueue referenceReads() {
+        return referenceReads;
     }
 
     /** Whether the broker may have lost messages: it was unreachable since it last reported the end of its log. */

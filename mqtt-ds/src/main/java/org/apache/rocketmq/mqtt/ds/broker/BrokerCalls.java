@@ -237,12 +237,18 @@ public final class BrokerCalls {
                         messagesIn(response, broker).stream()
                                 .filter(found -> broker.positionOf(found.getCommitLogOffset()) == position)
                                 .findFirst();
-                    case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position); // there is no other code
+                    case ResponseCode.SYSTEM_ERROR -> noMessage(broker, server, position, response);
                     default -> throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
                 });
     }
 
-    private static Optional<MessageExt> noMessage(Broker broker, Replica server, long position) {
+    /** Only the text tells a missing message from a failure. A position in a lost log may cause any failure. */
+    private static Optional<MessageExt> noMessage(
+            Broker broker, Replica server, long position, RemotingCommand response) {
+        if (!String.valueOf(response.getRemark()).contains("can not find message")
+                && !broker.isOfEarlierGeneration(position)) {
+            throw AsyncRemotingClient.refusal("message at " + position + " on " + broker, response);
+        }
         if (!server.isMaster()) { // it may still copy the message
             throw new GatewayException(
                     Category.RETRY, "message at " + position + " on " + broker + ": not at slave " + server.id());

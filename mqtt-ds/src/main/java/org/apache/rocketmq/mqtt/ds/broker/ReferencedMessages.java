@@ -57,7 +57,7 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
         if (targets.size() == 1) {
             return readAlone(targets.get(0), found);
         }
-        return broker.offsetSearches()
+        return broker.referenceReads()
                 .run(() -> calls.pull(queue, PullFilter.ALL, first, count, 0))
                 .handle((pulled, fault) -> {
                     if (fault != null && !GatewayException.of(fault).isRemoteRefusal()) {
@@ -84,7 +84,7 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
     }
 
     private CompletionStage<Void> readAlone(Reference.Target target, Map<Long, MessageExt> found) {
-        return broker.offsetSearches()
+        return broker.referenceReads()
                 .run(() -> calls.messageAt(broker, broker.positionOf(target.logOffset())))
                 .thenAccept(message -> message.ifPresent(each -> found.put(target.logOffset(), each)));
     }

@@ -41,8 +41,9 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
      *
      * @param queueOffset in the consume queue; -1 if it is not known
      * @param logOffset in the commit log, without the log generation
+     * @param bytes approximate size in memory
      */
-    public record Target(String topic, int queueId, long queueOffset, long logOffset) {}
+    public record Target(String topic, int queueId, long queueOffset, long logOffset, int bytes) {}
 
     public boolean includes(String queue, int number) {
         return (queues.getOrDefault(queue, 0L) >>> number & 1) != 0;
@@ -94,7 +95,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     }
 
     /**
-     * The body: version (1 byte); for each message its topic, queue id (4), queue offset (8) and log offset (8); the
+     * The body: version (1 byte); for each message its topic, queue id (4), queue offset (8), log offset (8) and size (4); the
      * number of light queues (2), and for each its name and its bits (8).
      */
     public MessageCodec.Encoded encode() {
@@ -106,6 +107,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
                 out.writeInt(target.queueId());
                 out.writeLong(target.queueOffset());
                 out.writeLong(target.logOffset());
+                out.writeInt(target.bytes());
             }
             out.writeShort(queues.size());
             for (Map.Entry<String, Long> queue : queues.entrySet()) {
@@ -137,7 +139,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
             }
             List<Target> targets = new ArrayList<>(size);
             while (targets.size() < size) {
-                targets.add(new Target(in.readUTF(), in.readInt(), in.readLong(), in.readLong()));
+                targets.add(new Target(in.readUTF(), in.readInt(), in.readLong(), in.readLong(), in.readInt()));
             }
             Map<String, Long> queues = new LinkedHashMap<>();
             for (int count = in.readUnsignedShort(); count > 0; count--) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import java.util.Collection;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -25,10 +26,10 @@ public interface ArrivalListener {
     }
 
     /**
-     * Completes when the other gateways have handled the arrivals so far, or are not likely to answer; never fails. Null
+     * Completes when the other gateways that read one of the queues have handled the arrivals so far, or are not likely to answer; never fails. Null
      * if there is nothing to wait for.
      */
-    default @Nullable CompletionStage<Void> whenKnownToPeers() {
+    default @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
         return null;
     }
 

@@ -168,7 +168,8 @@ final class BurstWriter {
                 message.publication().original().sender().parent(),
                 queue == null ? 0 : queue.queueId(),
                 stored.queueOffset(),
-                Broker.uncounted(stored.position()));
+                Broker.uncounted(stored.position()),
+                message.publication().message().weight());
     }
 
     private void referred(Stored reference, Set<QueueName> queues, List<Unlisted> messages) {

@@ -37,6 +37,13 @@ record Publication(
         return sends.size() > 1;
     }
 
+    /** The light queues of the original and of its copies. */
+    List<QueueName> queues() {
+        return hasCopies()
+                ? sends.stream().flatMap(send -> send.queues().stream()).toList()
+                : original().queues();
+    }
+
     boolean hasSubscribers() {
         return hasCopies() || !original().queues().isEmpty();
     }

@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -105,19 +107,20 @@ final class PublisherSequence {
             openSender = next.original().outgoing().mayBeStored()
                     ? null
                     : next.original().sender();
-            lastQueues = next.hasCopies() ? null : next.original().queues();
+            lastQueues =
+                    (knownToPeers == null && storing == 1) || next.queues().equals(lastQueues) ? next.queues() : null;
             return () -> store(next);
         }
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         lastQueues = null;
-        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(fault));
+        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
     }
 
     private boolean mustWait(Publication next) {
         return storing > 0
                 ? !next.original().sender().equals(openSender)
-                : knownToPeers != null && !next.original().queues().equals(lastQueues);
+                : knownToPeers != null && !next.queues().equals(lastQueues);
     }
 
     /** The first messages, if they are many enough and have several topics; otherwise none. */
@@ -149,18 +152,22 @@ final class PublisherSequence {
         return burst.size() >= SMALLEST_BURST && topics.size() > 1 ? burst : List.of();
     }
 
+    private static Set<QueueName> queuesOf(List<Publication> burst) {
+        return burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
+    }
+
     private void store(Publication publication) {
         senders.store(publication)
                 .thenCompose(stored -> bursts.addToQueuesIfMissing(publication, stored))
                 .whenComplete((done, fault) -> {
                     publication.finish(fault);
-                    stored(publication.comesAgainAfter(fault) ? fault : null);
+                    stored(publication.queues(), publication.comesAgainAfter(fault) ? fault : null);
                 });
     }
 
     /** @param fault of a message that the client sends again; the waiting ones must not overtake it [MQTT-4.6.0-5] */
-    private void stored(@Nullable Throwable fault) {
-        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers();
+    private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
+        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
         List<Publication> dropped = List.of();
         synchronized (this) {
             storing--;

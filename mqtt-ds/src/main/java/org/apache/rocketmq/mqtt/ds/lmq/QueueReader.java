@@ -30,6 +30,9 @@ record QueueReader(
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
+    /** As much as brokers return for one pull. */
+    private static final long MOST_REFERENCED_BYTES = 256 << 10;
+
     /** @param first offset of the first message; above the requested offset if messages there have expired */
     record ReadResult(PullResponse response, long first, List<StoredMessage> messages) {
 
@@ -41,37 +44,51 @@ record QueueReader(
 
     /** @param max messages, including those that references name; the first entry may name more */
     CompletionStage<ReadResult> read(long offset, int max, long holdMillis) {
-        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis).thenCompose(response -> {
-            int count = response.messages().size();
-            // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
-            long first = count == 0 ? offset : Math.max(offset, response.next() - count);
-            List<StoredMessage> messages = new ArrayList<>(count);
-            List<Unresolved> references = new ArrayList<>(0);
-            long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
-            for (int total = 0; messages.size() < count && (total < max || references.isEmpty()); ) {
-                MessageExt stored = response.messages().get(messages.size());
-                long at = first + messages.size();
-                lag = lagAfter(stored, at, lag);
-                long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
-                Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
-                if (reference == null) {
-                    messages.add(decode(stored, at, position));
-                    total++;
-                } else {
-                    List<Integer> numbers = reference.numbersIn(queue.topic());
-                    references.add(new Unresolved(messages.size(), reference, numbers));
-                    messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
-                    total += numbers.size();
-                }
-                queue.broker().sawMessageAt(position);
+        return pull(offset, max, holdMillis).thenCompose(response -> decode(response, offset, max));
+    }
+
+    /** The first step of {@link #read}. */
+    CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis);
+    }
+
+    /** The second step of {@link #read}. It reads the messages of references, and may leave out the last entries. */
+    CompletionStage<ReadResult> decode(PullResponse response, long offset, int max) {
+        int count = response.messages().size();
+        // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
+        long first = count == 0 ? offset : Math.max(offset, response.next() - count);
+        List<StoredMessage> messages = new ArrayList<>(count);
+        List<Unresolved> references = new ArrayList<>(0);
+        long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
+        int referenced = 0;
+        long referencedBytes = 0;
+        for (MessageExt stored : response.messages()) {
+            long at = first + messages.size();
+            lag = lagAfter(stored, at, lag);
+            long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
+            queue.broker().sawMessageAt(position);
+            Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
+            if (reference == null) {
+                messages.add(decode(stored, at, position));
+                continue;
             }
-            if (lag > 0
-                    && first + messages.size() == response.max()
-                    && queue.broker().takesMessages()) {
-                fillers.store(queue, lag);
+            List<Integer> numbers = reference.numbersIn(queue.topic());
+            references.add(new Unresolved(messages.size(), reference, numbers));
+            messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
+            referenced += numbers.size();
+            referencedBytes += numbers.stream()
+                    .mapToLong(number -> reference.targets().get(number).bytes())
+                    .sum();
+            if (referenced >= max || referencedBytes >= MOST_REFERENCED_BYTES) {
+                break;
             }
-            return resolve(references, messages).thenApply(resolved -> new ReadResult(response, first, messages));
-        });
+        }
+        if (lag > 0
+                && first + messages.size() == response.max()
+                && queue.broker().takesMessages()) {
+            fillers.store(queue, lag);
+        }
+        return resolve(references, messages).thenApply(resolved -> new ReadResult(response, first, messages));
     }
 
     /** @param index of the reference among the entries that were read */

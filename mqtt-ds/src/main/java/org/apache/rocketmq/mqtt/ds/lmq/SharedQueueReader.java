@@ -272,9 +272,14 @@ final class SharedQueueReader implements SharedQueue {
         PullMonitor.Pull mine = monitor.begin();
         planOverdueCheck();
         long holdMillis = checking ? 0 : context.holdMillis();
-        reader.read(window.end(), MAX_MESSAGES_PER_PULL, holdMillis).whenComplete((result, fault) -> {
-            if (monitor.end(mine)) {
-                onPullDone(result, fault);
+        long offset = window.end();
+        reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis).whenComplete((response, fault) -> {
+            if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
+                CompletionStage<PullResponse> pulled = fault == null
+                        ? CompletableFuture.completedStage(response)
+                        : CompletableFuture.failedStage(fault);
+                pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL))
+                        .whenComplete(this::onPullDone);
             }
         });
     }

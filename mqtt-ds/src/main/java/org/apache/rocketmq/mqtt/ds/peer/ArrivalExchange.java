@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -141,10 +143,16 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
-    public @Nullable CompletionStage<Void> whenKnownToPeers() {
+    public @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
+        if (outboxes.isEmpty()) {
+            return null;
+        }
+        Set<String> readers = new HashSet<>();
+        queues.forEach(queue -> interested.of(queue, readers::add));
         CompletionStage<Void> all = null;
-        for (PeerOutbox outbox : outboxes.values()) {
-            CompletionStage<Void> answered = outbox.whenAnswered();
+        for (String node : readers) {
+            PeerOutbox outbox = outboxes.get(node);
+            CompletionStage<Void> answered = outbox == null ? null : outbox.whenAnswered();
             if (answered != null) {
                 all = all == null ? answered : all.thenCombine(answered, (one, other) -> null);
             }

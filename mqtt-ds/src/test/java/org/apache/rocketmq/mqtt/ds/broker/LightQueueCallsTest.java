@@ -75,6 +75,18 @@ final class LightQueueCallsTest {
     }
 
     @Test
+    void doesNotTakeAFailureOfTheBrokerForAMissingMessage() throws Exception {
+        master.answers(
+                RequestCode.VIEW_MESSAGE_BY_ID,
+                request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "java.lang.OutOfMemoryError"));
+        assertThatThrownBy(() -> done(calls.messageAt(broker, 7))).hasMessageContaining("OutOfMemoryError");
+        master.answers(
+                RequestCode.VIEW_MESSAGE_BY_ID,
+                request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, 7"));
+        assertThat(done(calls.messageAt(broker, 7))).isEmpty();
+    }
+
+    @Test
     void doesNotCreateAMissingQueueByAsking() throws Exception {
         master.answers(
                 RequestCode.QUERY_CONSUME_QUEUE,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -116,5 +117,33 @@ final class NoticeBatcherTest {
 
     private static ArrivalNotice notice(String queue, long position) {
         return new ArrivalNotice(new QueueName("%LMQ%" + queue), "broker-a", position);
+    }
+
+    @Test
+    void tellsWhenTheNoticesSoFarAreAnswered() {
+        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        NoticeBatcher sender = new NoticeBatcher(
+                batch -> {
+                    answers.add(new CompletableFuture<>());
+                    return answers.get(answers.size() - 1);
+                },
+                lost -> {});
+        assertThat(sender.whenAnswered()).isNull();
+        sender.offer(new ArrivalNotice(new QueueName("a"), "broker", 1));
+        CompletionStage<Void> first = sender.whenAnswered();
+        sender.offer(new ArrivalNotice(new QueueName("b"), "broker", 2));
+        CompletionStage<Void> second = sender.whenAnswered();
+        sender.offer(new ArrivalNotice(new QueueName("c"), "broker", 3));
+
+        answers.get(0).complete(null);
+        assertThat(first).isCompleted();
+        assertThat(second).isNotDone();
+
+        sender.offer(new ArrivalNotice(new QueueName("d"), "broker", 4));
+        answers.get(1).completeExceptionally(new IllegalStateException("no answer"));
+        assertThat(second).isCompleted();
+        assertThat(sender.whenAnswered())
+                .as("a gateway that does not answer delays no publisher")
+                .isNull();
     }
 }
