@@ -218,12 +218,17 @@ public final class TestGateway implements AutoCloseable {
         clients.forEach(client -> client.channel().releaseOutbound());
     }
 
+    /** Gives up the shared groups, like a gateway that stops. */
+    public CompletionStage<Void> closeGroups() {
+        CompletionStage<Void> closed = node.groups().close();
+        run();
+        return closed;
+    }
+
     @Override
     public void close() {
         endClients();
-        CompletionStage<Void> groupsClosed = node.groups().close();
-        run();
-        assertThat(groupsClosed).isCompleted();
+        assertThat(closeGroups()).isCompleted();
         loop.close();
         run();
         clients.forEach(client -> client.channel().releaseOutbound());

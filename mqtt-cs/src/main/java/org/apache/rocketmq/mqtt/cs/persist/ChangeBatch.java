@@ -61,6 +61,12 @@ final class ChangeBatch {
         }
     }
 
+    /** Adds a change of an earlier connection, whose last write may have reached the store. */
+    void addInherited(SessionChange change) {
+        add(change);
+        unknownToStore.clear();
+    }
+
     /** The order of these changes is the order in which the messages were sent to the client. */
     private void addSent(int packetId, SessionChange change) {
         sent.remove(packetId);

@@ -84,7 +84,10 @@ public final class SessionWriter {
         this.channel = channel;
         this.onRefused = onRefused;
         this.retryMillis = timer.settings.retryMin().toMillis();
-        unwritten.forEach(this::add);
+        unwritten.forEach(next::addInherited);
+        if (!unwritten.isEmpty()) {
+            timer.schedule(this);
+        }
     }
 
     /** Writes a change with the next commit. */

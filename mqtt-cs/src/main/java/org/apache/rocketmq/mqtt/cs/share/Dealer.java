@@ -300,6 +300,11 @@ final class Dealer {
         }
     }
 
+    /** Whether a member has a message that it has not finished. */
+    boolean waitsForMembers() {
+        return flights.size() > waiting.size();
+    }
+
     int members() {
         return seats.size();
     }

@@ -17,6 +17,15 @@ interface GroupConnection extends SharedGroup {
      */
     void join(GroupMember member, OrderBy order, Runnable onJoined);
 
+    /**
+     * Prepares {@link #close}, on the event loop of the group.
+     *
+     * @param then called there when closing repeats no message, or after a time-out
+     */
+    default void finish(Runnable then) {
+        then.run();
+    }
+
     /** The last member has left. On the event loop of the group. */
     void close();
 }

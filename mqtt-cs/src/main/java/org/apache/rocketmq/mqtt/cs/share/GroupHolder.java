@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupHolder implements GroupConnection, GroupSession.Listener, Dealer.Output {
 
+    /** How long a gateway that stops waits for the members on other gateways. */
+    private static final long FINISH_MILLIS = 2_000;
+
+    private static final long FINISH_CHECK_MILLIS = 20;
+
     private final GroupName name;
     private final EventLoopServices loop;
     private final EventExecutor executor;
@@ -272,6 +277,22 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     @Override
     public void setWritable(boolean writable) {
         session.setWritable(writable);
+    }
+
+    /** The next gateway with the group deals all messages again that the members have not finished. */
+    @Override
+    public void finish(Runnable then) {
+        dealer.pause();
+        finish(then, FINISH_MILLIS);
+    }
+
+    private void finish(Runnable then, long millisLeft) {
+        if (closed || millisLeft <= 0 || !dealer.waitsForMembers()) {
+            then.run();
+        } else {
+            Future<?> unused = executor.schedule(
+                    () -> finish(then, millisLeft - FINISH_CHECK_MILLIS), FINISH_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** The session waits for the next member, on any gateway, until it expires, unless the group ends now. */

@@ -186,14 +186,22 @@ public final class LocalGroup implements SharedGroup {
             closed = true;
             run(
                     () -> { // after the last answers of the members
-                        if (connection != null) {
-                            connection.close();
+                        if (connection == null) {
+                            done.complete(null);
+                        } else {
+                            connection.finish(() -> disconnect(done));
                         }
-                        connection = null;
-                        done.complete(null);
                     });
         });
         return done;
+    }
+
+    private void disconnect(CompletableFuture<Void> done) {
+        if (connection != null) {
+            connection.close();
+        }
+        connection = null;
+        done.complete(null);
     }
 
     /** Handles a request of another gateway. */

@@ -90,8 +90,9 @@ public final class SharedGroups {
         for (Entry each : groups.values()) {
             closing.add(each.group.close().toCompletableFuture());
         }
-        groups.clear();
-        return CompletableFuture.allOf(closing.toArray(new CompletableFuture<?>[0]));
+        // until then, the answers of members on other gateways must reach their groups
+        return CompletableFuture.allOf(closing.toArray(new CompletableFuture<?>[0]))
+                .thenRun(groups::clear);
     }
 
     private long sum(ToLongFunction<GroupStatus> figure) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.share;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -28,6 +30,8 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway with members of a group that another gateway reads. */
 final class DistantGroupTest {
@@ -165,6 +169,36 @@ final class DistantGroupTest {
         gateways.run();
         assertThat(many).allSatisfy(client -> assertThat(client.received()).containsExactly("SUBACK 1 [1]"));
         assertThat(calls.size()).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void gatewayThatStopsWaitsForTheAcknowledgementsOfOtherMembers(boolean acknowledges) {
+        TestClient one = connect(here, "one");
+        one.subscribe(SHARED, 1);
+        TestClient two = connect(there, "two");
+        two.send(subscribe(1, SHARED, 1));
+        gateways.run();
+        one.drop();
+        here.store("a", "first", 1);
+        gateways.run();
+        assertThat(two.payloads()).containsExactly("first");
+
+        CompletionStage<Void> closed = here.closeGroups();
+        here.store("a", "second", 1);
+        gateways.run();
+        assertThat(closed).isNotDone();
+        if (acknowledges) {
+            two.send(Bytes.pubAck(1));
+            gateways.run();
+        }
+        for (int i = 0; i < (acknowledges ? 1 : 100); i++) {
+            here.pass(Duration.ofMillis(20));
+        }
+        assertThat(closed).isCompleted();
+        gateways.pass(3);
+
+        assertThat(two.payloads()).isEqualTo(acknowledges ? List.of("second") : List.of("first", "second"));
     }
 
     @Test
