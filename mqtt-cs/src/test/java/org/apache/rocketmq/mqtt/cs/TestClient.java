@@ -162,6 +162,12 @@ public final class TestClient {
         channel.stopReading();
     }
 
+    /** Tells the connection an event, as other parts of the gateway do. */
+    public void fire(Object event) {
+        channel.pipeline().fireUserEventTriggered(event);
+        gateway.run();
+    }
+
     /** Breaks the connection. */
     public void drop() {
         channel.unsafe().close(channel.unsafe().voidPromise()); // like the end of a stream, without calling handlers

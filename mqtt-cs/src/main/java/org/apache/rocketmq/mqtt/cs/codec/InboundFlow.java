@@ -29,6 +29,9 @@ public interface InboundFlow {
 
     void release(HoldReason reason);
 
+    /** From now on only {@link HoldReason#CLOSING} stops reading. The next handler must drop what it has no room for. */
+    void ignoreHolds();
+
     boolean isHeldFor(HoldReason reason);
 
     /** Lets an MQTT 5.0 client set aliases only for topics up to this length, since each stays in memory. */

@@ -140,7 +140,19 @@ public final class PacketDecoder extends ChannelInboundHandlerAdapter implements
     public void hold(HoldReason reason) {
         assert channel.eventLoop().inEventLoop();
         holds.add(reason);
-        channel.config().setAutoRead(false);
+        if (!draining || reason == HoldReason.CLOSING) {
+            channel.config().setAutoRead(false);
+        }
+    }
+
+    @Override
+    public void ignoreHolds() {
+        assert channel.eventLoop().inEventLoop();
+        draining = true;
+        if (!inputEnded && !holds.isEmpty() && !holds.contains(HoldReason.CLOSING)) {
+            channel.config().setAutoRead(true);
+            channel.eventLoop().execute(this::decodeBuffer);
+        }
     }
 
     @Override

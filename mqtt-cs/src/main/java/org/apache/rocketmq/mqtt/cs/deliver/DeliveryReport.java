@@ -22,6 +22,10 @@ public final class DeliveryReport {
         return session.inflight().size();
     }
 
+    public static boolean hasSharedSubscriptions(SessionDelivery session) {
+        return session.shared.exist();
+    }
+
     /** When the messages in flight were sent, by packet id; without those that an earlier connection sent first. */
     public static Map<Integer, Long> sentAtMillis(SessionDelivery session) {
         return session.inflight().sentAtMillis();

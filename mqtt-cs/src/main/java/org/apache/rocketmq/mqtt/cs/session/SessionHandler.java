@@ -78,6 +78,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     private final @Nullable KeepAlive keepAlive;
     private final SessionTimeout timeout = new SessionTimeout(this);
 
+    /** Null unless the gateway has begun to close the connection. */
+    private @Nullable LastAcks lastAcks;
+
     private boolean accepted;
     private boolean unflushed;
     /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
@@ -172,18 +175,23 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     void closeAt(@Nullable Instant until) {
         timeout.cancel();
         if (until != null && !ended) {
-            timeout.set(() -> close(DisconnectReason.EXPIRED, "credentials were valid until " + until), until);
+            timeout.set(() -> closeAfterAcks(DisconnectReason.EXPIRED, "credentials were valid until " + until), until);
         }
     }
 
     private void writeRefused(Throwable fault) {
-        boolean isTakenOver = GatewayException.of(fault).category() == Category.REFUSED;
-        close(isTakenOver ? ownership.takeoverReason() : DisconnectReason.INTERNAL_ERROR, fault.toString());
+        if (GatewayException.of(fault).category() == Category.REFUSED) {
+            closeAfterAcks(ownership.takeoverReason(), fault.toString());
+        } else {
+            close(DisconnectReason.INTERNAL_ERROR, fault.toString());
+        }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (ended) {
+        if (ended
+                || (lastAcks != null
+                        && !lastAcks.admits(message, isReading() && !inbound.isHeldFor(HoldReason.UNREAD)))) {
             return;
         }
         if (keepAlive != null) {
@@ -193,6 +201,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             handle(packet);
         } else {
             order.add(message);
+        }
+        if (lastAcks != null) {
+            lastAcks.check();
         }
     }
 
@@ -350,12 +361,31 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         if (closing == null && !ended) {
             closing = reason;
             stopReading();
-            ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
-            if (out != null) {
-                out.setUserDefinedWritability(1, false); // stops deliveries, but not answers
-            }
+            stopDeliveries();
         }
         closeIfIdle();
+    }
+
+    /** Closes a connection that may work, for a reason that the client does not know. */
+    private void closeAfterAcks(DisconnectReason reason, String detail) {
+        Runnable close =
+                reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
+        if (!accepted || inputEnded) {
+            close.run();
+        } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
+            lastAcks = new LastAcks(reason, delivery, writer, close, lastAcks);
+            stopDeliveries();
+            lastAcks.start(this::schedule);
+            inbound.ignoreHolds();
+        }
+    }
+
+    /** Answers are still sent. */
+    private void stopDeliveries() {
+        ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
+        if (out != null) {
+            out.setUserDefinedWritability(1, false);
+        }
     }
 
     private void stopReading() {
@@ -375,11 +405,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ConnectionEvent.STOP) {
-            closeWhenIdle(DisconnectReason.SHUTDOWN);
+            closeAfterAcks(DisconnectReason.SHUTDOWN, "");
         } else if (event == ConnectionEvent.TAKEN_OVER) {
-            close(ownership.takeoverReason(), ""); // [MQTT-3.1.4-2]
-        } else if (event instanceof ConnectionEvent lost) {
-            close(lost.reason, "");
+            closeAfterAcks(ownership.takeoverReason(), ""); // [MQTT-3.1.4-2]
+        } else if (event == ConnectionEvent.LEASE_LOST) {
+            close(DisconnectReason.LEASE_LOST, "");
+        } else if (event instanceof ConnectionEvent dismissed) {
+            closeAfterAcks(dismissed.reason, "");
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
@@ -412,8 +444,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Ends the session: releases all resources, publishes the will if necessary, and closes the connection. */
-    void close(DisconnectReason cause, String detail) {
+    void close(DisconnectReason why, String detail) {
         assert loop.executor().inEventLoop();
+        DisconnectReason cause = lastAcks == null ? why : lastAcks.closing(why);
         List<Object> waiting = order.stop();
         if (!ended && cause.keepsEarlierPackets()) {
             applyAtEnd(waiting, cause);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -162,6 +163,66 @@ final class ReconnectTest {
         settle();
 
         assertThat(third.received()).containsExactly(PRESENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"here", "there"})
+    void takeoverWaitsForAnAcknowledgementOnItsWay(String to) {
+        TestClient next = move("here", to);
+        here.store("a", "third", 1);
+        assertThat(next.received()).isEmpty();
+
+        first.send(pubAck(2));
+        there.run();
+
+        assertThat(first.isOpen()).isFalse();
+        assertThat(first.received()).isEmpty();
+        assertThat(next.received()).containsExactly(PRESENT, "PUBLISH q1 id=1 a third");
+    }
+
+    @Test
+    void takeoverFindsAnAcknowledgementBehindPacketsThatTheGatewayDoesNotRead() {
+        fakes.appends.shut();
+        int sent = 0;
+        while (first.isRead()) {
+            first.send(Bytes.publish("b", "m", 1, ++sent));
+        }
+        first.send(Bytes.publish("b", "unread", 1, sent + 1), pubAck(2));
+
+        TestClient next = connect(here);
+
+        assertThat(first.isOpen()).isFalse();
+        fakes.appends.open();
+        settle();
+        assertThat(next.received()).containsExactly(PRESENT);
+    }
+
+    @Test
+    void gatewayThatStopsStoresTheLastAcknowledgementBeforeItCloses() {
+        fakes.writes.shut();
+        first.fire(ConnectionEvent.STOP);
+        first.send(pubAck(2));
+        assertThat(first.isOpen()).isTrue();
+
+        fakes.releases.shut();
+        fakes.writes.open();
+        here.run();
+        assertThat(first.isOpen()).isFalse();
+        fakes.cluster.cut("here", "there");
+
+        assertThat(move("here", "there").received()).containsExactly(PRESENT);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOP", "DISMISSED"})
+    void gatewayClosesWithoutTheAcknowledgementAfterATime(ConnectionEvent event) {
+        first.fire(event);
+        assertThat(first.isOpen()).isTrue();
+
+        here.pass(Duration.ofSeconds(1));
+
+        assertThat(first.isOpen()).isFalse();
+        assertThat(connect(there).received()).containsExactly(PRESENT, SECOND_AGAIN);
     }
 
     @Test

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.cs.codec.Packet;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delays the end of a connection that the gateway closes, until the acknowledgements that are on their way have arrived.
+ * Otherwise their messages would be sent again. Event loop only; ends with the session.
+ */
+final class LastAcks {
+
+    /** The CONNACK of the next connection may wait for this, and the old connection is often dead. */
+    private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
+
+    private static final Duration LONGEST_WAIT_AT_STOP = Duration.ofSeconds(1);
+
+    final DisconnectReason reason;
+    private final SessionDelivery delivery;
+    private final @Nullable SessionWriter writer;
+    private final Runnable close;
+    private @Nullable Future<?> timer;
+    private boolean ignoresOthers;
+    private boolean isComplete;
+    private boolean isCancelled;
+
+    /**
+     * @param close called at most once, when the connection need not wait any longer
+     * @param before a wait that this one replaces
+     */
+    LastAcks(
+            DisconnectReason reason,
+            SessionDelivery delivery,
+            @Nullable SessionWriter writer,
+            Runnable close,
+            @Nullable LastAcks before) {
+        this.reason = reason;
+        this.delivery = delivery;
+        this.writer = writer;
+        this.close = close;
+        this.ignoresOthers = reason != DisconnectReason.SHUTDOWN && reason != DisconnectReason.TAKEN_OVER;
+        if (before != null) {
+            before.cancel();
+            ignoresOthers |= before.ignoresOthers;
+        }
+    }
+
+    /** @param schedule runs a task of the session later */
+    void start(BiFunction<Runnable, Duration, Future<?>> schedule) {
+        check();
+        if (!isCancelled) {
+            timer = schedule.apply(
+                    this::finish, reason == DisconnectReason.SHUTDOWN ? LONGEST_WAIT_AT_STOP : LONGEST_WAIT);
+        }
+    }
+
+    /**
+     * Whether the session handles an input. Other packets than acknowledgements count as unread from the first for which
+     * the gateway has no room.
+     */
+    boolean admits(Object input, boolean hasRoom) {
+        ignoresOthers |= !hasRoom;
+        return !ignoresOthers || (input instanceof Packet.Ack ack && ack.type() != PacketType.PUBREL);
+    }
+
+    /** To be called after each packet. */
+    void check() {
+        boolean mayComeAgain = writer != null || DeliveryReport.hasSharedSubscriptions(delivery);
+        if (isComplete || isCancelled || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
+            return;
+        }
+        isComplete = true;
+        if (reason == DisconnectReason.SHUTDOWN && writer != null) {
+            // this gateway may be gone when the client's next gateway asks for the changes
+            CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());
+        } else {
+            finish();
+        }
+    }
+
+    private void finish() {
+        if (!isCancelled) {
+            cancel();
+            close.run();
+        }
+    }
+
+    /** The session closes. Returns why: a client that leaves meanwhile does not change the reason of the gateway. */
+    DisconnectReason closing(DisconnectReason cause) {
+        cancel();
+        boolean hasLeft = cause == DisconnectReason.CONNECTION_LOST
+                || cause == DisconnectReason.DISCONNECT
+                || cause == DisconnectReason.DISCONNECT_WITH_WILL;
+        return hasLeft ? reason : cause;
+    }
+
+    private void cancel() {
+        isCancelled = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}
