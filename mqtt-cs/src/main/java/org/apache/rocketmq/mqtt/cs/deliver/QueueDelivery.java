@@ -192,6 +192,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (next.attempts() > 0 && copies().isAcknowledged(next)) {
             session.loop.meters.acknowledgedCopies.increment();
             source.advance(next);
+            session.progressed(this); // the next connection does not know that the copy is acknowledged
             return Result.SKIPPED;
         }
         if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {

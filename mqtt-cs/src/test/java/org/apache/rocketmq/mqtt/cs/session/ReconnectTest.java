@@ -226,6 +226,22 @@ final class ReconnectTest {
     }
 
     @Test
+    void copyOfAMessageThatWasAcknowledgedLateStaysSkipped() {
+        Duration interval = ConnectSettings.builder().build().retryAfter();
+        for (int i = 0; i < 3 && fakes.metadata.state(C).positions().size() < 3; i++) {
+            here.pass(interval);
+            here.pass(Duration.ofSeconds(1)); // stores the start of the retry queue
+        }
+        assertThat(fakes.metadata.state(C).positions()).containsKey(fakes.store.retryQueueOf(C));
+        first.send(pubAck(2));
+        here.pass(interval);
+        assertThat(first.received()).isEmpty();
+        first.drop();
+
+        assertThat(connect(here).received()).containsExactly(PRESENT);
+    }
+
+    @Test
     void operatorMovesOneSubscriptionAndKeepsTheProgressOfAnother() {
         first.subscribe("b", 1);
         here.store("a", "third", 1);
