@@ -307,6 +307,7 @@ final class PersistentSessionTest {
         client.send(pubAck(1));
         client.received();
         TestClient again = connectAs("c");
+        gateway.pass(Duration.ofMillis(100)); // the acknowledgement does not come
         assertThat(client.isOpen()).isFalse();
         assertThat(again.received()).containsExactly(PRESENT, "PUBLISH q1 id=2 dup a m2");
     }

@@ -75,7 +75,7 @@ final class SessionEditorTest {
         assertThat(client.received()).last().asString().contains("old");
 
         CompletionStage<Void> moved = moveToTheEnd();
-        gateway.run();
+        gateway.pass(Duration.ofMillis(100)); // the acknowledgement does not come
         assertThat(moved).isCompleted();
 
         TestClient back = connect();
