@@ -25,6 +25,9 @@ public interface ArrivalListener {
         onArrival(queue, broker, position, null, source);
     }
 
+    /** This gateway begins to store a message. Its arrivals are told before {@code done} completes. */
+    default void onSend(Collection<QueueName> queues, CompletionStage<?> done) {}
+
     /**
      * Completes when the other gateways that read one of the queues have handled the arrivals so far, or are not likely to answer; never fails. Null
      * if there is nothing to wait for.

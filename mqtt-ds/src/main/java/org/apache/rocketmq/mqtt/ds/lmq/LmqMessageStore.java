@@ -196,7 +196,10 @@ public final class LmqMessageStore implements MessageStore {
         }
         Publication publication = new Publication(message, sends, deduplication, history, new CompletableFuture<>());
         String id = tracer.isActive() ? MessageCodec.idOf(parent, encoded.properties()) : null;
-        CompletionStage<Void> stored = withMemory(publication, () -> storeInOrder(publication));
+        CompletionStage<Void> stored = withMemory(publication, () -> {
+            senders.arrivals().onSend(targets, publication.done());
+            storeInOrder(publication);
+        });
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(message, id)));
     }
 

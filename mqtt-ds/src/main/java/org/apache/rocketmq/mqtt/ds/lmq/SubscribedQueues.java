@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Locale;
@@ -45,6 +46,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final EarlyArrivals earlyArrivals = new EarlyArrivals();
+    private final StartingSubscriptions starting;
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
 
     /** @param readBackendTopics completes when matching messages of backend services are read from now on */
@@ -56,6 +58,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             Scheduler scheduler,
             Meters meters) {
         this.cluster = cluster;
+        this.starting = new StartingSubscriptions(scheduler::after);
         this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
         this.fillers =
@@ -108,9 +111,9 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "no broker delivers to devices: " + cluster.findings()));
         }
-        return readBackendTopics
+        return starting.startPoint(queueOf(filter), recentPoint(), () -> readBackendTopics
                 .apply(filter)
-                .thenCompose(done -> cluster.commitLogs().refreshMarks());
+                .thenCompose(done -> cluster.commitLogs().refreshMarks()));
     }
 
     @Override
@@ -194,8 +197,16 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     @Override
+    public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
+        starting.onSend(names, done);
+    }
+
+    @Override
     public void onArrival(QueueName name, Broker broker, long position, @Nullable Content content, Source source) {
         Objects.requireNonNull(arrivals.get(source)).increment();
+        if (source == Source.OWN && position != UNKNOWN) {
+            starting.onStored(name, broker.name(), position);
+        }
         SubscribedQueue queue = queues.get(name);
         if (queue == null || !queue.onArrival(broker, position, content)) {
             earlyArrivals.add(name, broker, position);

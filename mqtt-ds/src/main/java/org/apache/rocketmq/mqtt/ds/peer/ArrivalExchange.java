@@ -127,6 +127,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
+    public void onSend(Collection<QueueName> queues, CompletionStage<?> done) {
+        own.onSend(queues, done);
+    }
+
+    @Override
     public void onArrival(QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
         own.onArrival(queue, broker, position, content, source);
         if (isCluster) {
