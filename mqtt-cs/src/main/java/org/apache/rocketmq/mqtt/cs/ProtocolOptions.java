@@ -7,10 +7,12 @@ package org.apache.rocketmq.mqtt.cs;
  * @param aliasOffer which clients may use topic aliases
  * @param endsEmptyGroups whether a shared group ends with the subscription of its last member (MQTT 5.0 section 4.8.2)
  * @param hidesDenials whether a denied subscription gets the reason code 0x80 instead of 0x87
+ * @param mergesOverlaps whether an MQTT 5.0 client gets one copy of a message for all its matching subscriptions
  */
-public record ProtocolOptions(AliasOffer aliasOffer, boolean endsEmptyGroups, boolean hidesDenials) {
+public record ProtocolOptions(
+        AliasOffer aliasOffer, boolean endsEmptyGroups, boolean hidesDenials, boolean mergesOverlaps) {
 
-    public static final ProtocolOptions DEFAULT = new ProtocolOptions(AliasOffer.AUTO, false, false);
+    public static final ProtocolOptions DEFAULT = new ProtocolOptions(AliasOffer.AUTO, false, false, false);
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
     public enum AliasOffer {

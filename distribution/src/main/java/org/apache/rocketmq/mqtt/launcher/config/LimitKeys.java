@@ -65,6 +65,10 @@ final class LimitKeys {
                     "lowWater", "16384", Syntax.number(1, Integer.MAX_VALUE, "bytes"))
             .describe("Size of that buffer at which delivery continues; at most `highWater`.");
 
+    static final Key<Boolean> MERGE_OVERLAPS = DELIVERY.key("mergeOverlappingSubscriptions", "false", Syntax.flag())
+            .describe(
+                    "Whether an MQTT 5.0 client gets one copy of a message that matches several of its filters, with all their Subscription Identifiers, instead of one copy for each.");
+
     static final Key<Duration> SHARED_GROUP_EXPIRY = DELIVERY.key(
                     "sharedGroupExpirySeconds", "86400", Syntax.seconds(1, Integer.MAX_VALUE))
             .describe("How long a shared subscription keeps its messages when no client subscribes to it.");

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -41,9 +42,9 @@ public final class PublishEncoder {
      * @param packetId 0 at QoS 0
      * @param dup whether the client may have received the message before [MQTT-3.3.1-1]
      * @param retain value of the RETAIN flag
-     * @param identifier subscription identifier; 0: none
+     * @param identifiers subscription identifiers
      */
-    public record Head(Qos qos, int packetId, boolean dup, boolean retain, int identifier) {}
+    public record Head(Qos qos, int packetId, boolean dup, boolean retain, List<Integer> identifiers) {}
 
     /**
      * @param maxPacketSize largest packet that the client accepts [MQTT5-3.1.2-24]
@@ -55,17 +56,17 @@ public final class PublishEncoder {
     }
 
     /** Whether the client accepts a packet of this size. If not, the message counts as delivered [MQTT5-3.1.2-25]. */
-    public boolean accepts(Message message, Qos qos, int identifier) {
-        return accepts(message, qos, identifier, 0);
+    public boolean accepts(Message message, Qos qos, List<Integer> identifiers) {
+        return accepts(message, qos, identifiers, 0);
     }
 
-    private boolean accepts(Message message, Qos qos, int identifier, int growth) {
+    private boolean accepts(Message message, Qos qos, List<Integer> identifiers, int growth) {
         return maxPacketSize >= FixedHeader.LARGEST_PACKET
-                || sizeWithoutAlias(message, qos, identifier) + growth <= maxPacketSize;
+                || sizeWithoutAlias(message, qos, identifiers) + growth <= maxPacketSize;
     }
 
-    private static long sizeWithoutAlias(Message message, Qos qos, int identifier) {
-        int properties = sizeOfOwnProperties(message, identifier) + PublishTail.sizeOfProperties(message.properties());
+    private static long sizeWithoutAlias(Message message, Qos qos, List<Integer> identifiers) {
+        int properties = sizeOfOwnProperties(message, identifiers) + PublishTail.sizeOfProperties(message.properties());
         int length = length(ByteBufUtil.utf8Bytes(message.topic().value()), qos, properties)
                 + message.payload().size();
         return 1L + FixedHeader.sizeOfLength(length) + length;
@@ -75,9 +76,12 @@ public final class PublishEncoder {
         return 2 + topicLength + (qos == Qos.AT_MOST_ONCE ? 0 : 2) + FixedHeader.sizeOfLength(properties) + properties;
     }
 
-    private static int sizeOfOwnProperties(Message message, int identifier) {
-        return (identifier == 0 ? 0 : 1 + FixedHeader.sizeOfLength(identifier))
-                + (message.properties().expiresAtMillis() == 0 ? 0 : EXPIRY_SIZE);
+    private static int sizeOfOwnProperties(Message message, List<Integer> identifiers) {
+        int size = message.properties().expiresAtMillis() == 0 ? 0 : EXPIRY_SIZE;
+        for (int i = 0; i < identifiers.size(); i++) {
+            size += 1 + FixedHeader.sizeOfLength(identifiers.get(i));
+        }
+        return size;
     }
 
     /**
@@ -93,7 +97,7 @@ public final class PublishEncoder {
         int payload = message.payload().size();
         int tail = shared == null ? PublishTail.sizeOfProperties(message.properties()) + payload : shared.size();
         int properties =
-                sizeOfOwnProperties(message, head.identifier()) + (alias == 0 ? 0 : ALIAS_SIZE) + tail - payload;
+                sizeOfOwnProperties(message, head.identifiers()) + (alias == 0 ? 0 : ALIAS_SIZE) + tail - payload;
         int length = length(topicLength, head.qos(), properties) + payload;
         boolean joinsTail = shared != null && tail > PublishFrame.MAX_COPIED;
         ByteBuf out = allocator.directBuffer(1 + FixedHeader.sizeOfLength(length) + length - (joinsTail ? tail : 0));
@@ -107,7 +111,7 @@ public final class PublishEncoder {
             out.writeShort(head.packetId());
         }
         FixedHeader.writeLength(out, properties);
-        writeOwnProperties(out, message, head.identifier(), alias);
+        writeOwnProperties(out, message, head.identifiers(), alias);
         if (shared == null) {
             PublishTail.write(out, message);
             return out;
@@ -124,7 +128,7 @@ public final class PublishEncoder {
     private int newAlias(Message message, Head head) {
         if (maxAliases == 0
                 || message.topic().value().length() <= ALIAS_SIZE
-                || !accepts(message, head.qos(), head.identifier(), LARGEST_GROWTH)) {
+                || !accepts(message, head.qos(), head.identifiers(), LARGEST_GROWTH)) {
             return 0;
         }
         int alias = aliases.size() + 1;
@@ -137,13 +141,13 @@ public final class PublishEncoder {
         return alias;
     }
 
-    private static void writeOwnProperties(ByteBuf out, Message message, int identifier, int alias) {
+    private static void writeOwnProperties(ByteBuf out, Message message, List<Integer> identifiers, int alias) {
         if (alias != 0) {
             out.writeByte(Property.TOPIC_ALIAS.identifier).writeShort(alias);
         }
-        if (identifier != 0) {
+        for (int i = 0; i < identifiers.size(); i++) {
             out.writeByte(Property.SUBSCRIPTION_IDENTIFIER.identifier);
-            FixedHeader.writeLength(out, identifier);
+            FixedHeader.writeLength(out, identifiers.get(i));
         }
         long expiresAt = message.properties().expiresAtMillis();
         if (expiresAt != 0) { // the part of a second that has begun counts [MQTT5-3.3.2-6]

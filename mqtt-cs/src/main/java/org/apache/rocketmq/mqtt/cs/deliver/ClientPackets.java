@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -49,10 +50,47 @@ final class ClientPackets implements MessagePackets {
         if (MessagePackets.hasExpired(expiresAtMillis, loop.meters)) {
             return Omission.EXPIRED;
         }
-        if (options.noLocal() && client.equals(message.publisher())) { // [MQTT5-3.8.3-3]
+        if (isOwn(message, options)) {
             return Omission.OWN;
         }
-        return fits(message, qos, options) ? null : Omission.LARGER_THAN_ACCEPTED;
+        return encoder == null || fits(encoder, message, qos, identifierOf(options))
+                ? null
+                : Omission.LARGER_THAN_ACCEPTED;
+    }
+
+    @Override
+    public boolean mergesOverlaps() {
+        return encoder == null || loop.settings.protocol().mergesOverlaps();
+    }
+
+    @Override
+    public boolean isOwn(Message message, SubscriptionOptions options) {
+        return options.noLocal() && client.equals(message.publisher()); // [MQTT5-3.8.3-3]
+    }
+
+    @Override
+    public boolean acceptsMerged(Message message, List<SubscriptionOptions> options) {
+        return encoder == null || encoder.accepts(message, message.qos(), identifiersOf(options));
+    }
+
+    private static List<Integer> identifierOf(SubscriptionOptions options) {
+        return options.identifier() == 0 ? List.of() : List.of(options.identifier());
+    }
+
+    /** [MQTT5-3.3.4-4] */
+    private static List<Integer> identifiersOf(List<SubscriptionOptions> options) {
+        return options.size() == 1
+                ? identifierOf(options.get(0))
+                : options.stream()
+                        .map(SubscriptionOptions::identifier)
+                        .filter(identifier -> identifier != 0)
+                        .sorted()
+                        .toList();
+    }
+
+    /** [MQTT5-3.3.1-12] [MQTT5-3.3.1-13] */
+    private static boolean keepsRetain(Message message, List<SubscriptionOptions> options) {
+        return message.retain() && options.stream().anyMatch(SubscriptionOptions::retainAsPublished);
     }
 
     @Override
@@ -68,8 +106,8 @@ final class ClientPackets implements MessagePackets {
         }
     }
 
-    private boolean fits(Message message, Qos qos, SubscriptionOptions options) {
-        boolean fits = encoder == null || encoder.accepts(message, qos, options.identifier()); // [MQTT5-3.1.2-25]
+    private boolean fits(PublishEncoder limited, Message message, Qos qos, List<Integer> identifiers) {
+        boolean fits = limited.accepts(message, qos, identifiers); // [MQTT5-3.1.2-25]
         if (!fits) {
             loop.meters.tooLarge.increment();
         }
@@ -83,13 +121,13 @@ final class ClientPackets implements MessagePackets {
 
     @Override
     public Supplier<ByteBuf> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
-        QueueSubscription subscription = source.subscription;
-        return live(stored.message(), qos, packetId, subscription.options, subscription.isShared());
+        List<SubscriptionOptions> options = encoder == null ? List.of() : source.optionsFor(stored);
+        return live(stored.message(), qos, packetId, options, source.subscription.isShared());
     }
 
     @Override
     public Supplier<ByteBuf> ofGroup(GroupMessage message, Qos qos, int packetId, SubscriptionOptions options) {
-        return live(message.message(), qos, packetId, options, false);
+        return live(message.message(), qos, packetId, List.of(options), false);
     }
 
     private void trace(Message message, Qos qos, int packetId) {
@@ -99,13 +137,12 @@ final class ClientPackets implements MessagePackets {
     }
 
     private Supplier<ByteBuf> live(
-            Message message, Qos qos, int packetId, SubscriptionOptions options, boolean shared) {
+            Message message, Qos qos, int packetId, List<SubscriptionOptions> options, boolean shared) {
         trace(message, qos, packetId);
         if (encoder == null) {
             return () -> shared ? sharedFrame(message, qos, packetId) : frame(message, qos, packetId, false);
         }
-        boolean retain = options.retainAsPublished() && message.retain(); // [MQTT5-3.3.1-12] [MQTT5-3.3.1-13]
-        Head head = new Head(qos, packetId, false, retain, options.identifier());
+        Head head = new Head(qos, packetId, false, keepsRetain(message, options), identifiersOf(options));
         return () -> encoder.encode(
                 message, head, shared ? loop.frames.tail(message, channel.alloc()) : null, channel.alloc());
     }
@@ -116,22 +153,24 @@ final class ClientPackets implements MessagePackets {
         if (encoder == null) {
             return () -> frame(message, qos, packetId, true);
         }
-        Head head = new Head(qos, packetId, false, true, options.identifier());
+        Head head = new Head(qos, packetId, false, true, identifierOf(options));
         return () -> encoder.encode(message, head, null, channel.alloc());
     }
 
     /** With DUP = 1: the client may have received it [MQTT-3.3.1-1]. */
     @Override
-    public @Nullable ByteBuf again(Delivery delivery, Message message, SubscriptionOptions options) {
+    public @Nullable ByteBuf again(Delivery delivery, Message message, List<SubscriptionOptions> options) {
         trace(message, delivery.qos(), delivery.packetId());
         boolean isRetained = delivery.source() instanceof Delivery.Held;
         if (encoder == null) {
             return PublishFrame.of(message, delivery.qos(), true, isRetained, channel.alloc())
                     .give(delivery.packetId());
         }
-        boolean retain = isRetained || (options.retainAsPublished() && message.retain());
-        Head head = new Head(delivery.qos(), delivery.packetId(), true, retain, options.identifier());
-        return fits(message, delivery.qos(), options) ? encoder.encode(message, head, null, channel.alloc()) : null;
+        boolean retain = isRetained || keepsRetain(message, options);
+        Head head = new Head(delivery.qos(), delivery.packetId(), true, retain, identifiersOf(options));
+        return fits(encoder, message, delivery.qos(), head.identifiers())
+                ? encoder.encode(message, head, null, channel.alloc())
+                : null;
     }
 
     private ByteBuf frame(Message message, Qos qos, int packetId, boolean retained) {

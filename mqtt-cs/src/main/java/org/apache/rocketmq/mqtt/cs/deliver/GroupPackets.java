@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -51,7 +52,7 @@ final class GroupPackets implements MessagePackets {
     }
 
     @Override
-    public GroupMessage again(Delivery delivery, Message message, SubscriptionOptions options) {
+    public GroupMessage again(Delivery delivery, Message message, List<SubscriptionOptions> options) {
         return new GroupMessage(
                 group, delivery.packetId(), delivery.qos(), (Delivery.Queued) delivery.source(), message);
     }

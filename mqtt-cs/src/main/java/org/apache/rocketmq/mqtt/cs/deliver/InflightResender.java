@@ -187,20 +187,25 @@ final class InflightResender {
     }
 
     /**
-     * The options of the subscription for which a message was sent. Several subscriptions may have sent copies of a
+     * The options of the subscriptions for which a message was sent. Several subscriptions may have sent copies of a
      * retained message: then each copy gets the options of another one [MQTT5-3.3.4-5].
      */
-    private SubscriptionOptions optionsFor(Delivery delivery, Message message) {
+    private List<SubscriptionOptions> optionsFor(Delivery delivery, Message message) {
         if (!session.packets.areMqtt5()) {
-            return SubscriptionOptions.NONE;
+            return List.of();
         }
         List<QueueSubscription> sources = session.subscriptions.stream()
                 .filter(subscription -> subscription.isSourceOf(delivery))
                 .toList();
         if (sources.isEmpty()) {
-            return SubscriptionOptions.NONE;
+            return List.of();
         }
         int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
-        return sources.get(copy % sources.size()).options;
+        QueueSubscription source = sources.get(copy % sources.size());
+        // the positions of a resumed session are behind its messages in flight
+        return source.optionsWith(
+                delivery.source() instanceof Delivery.Queued queued
+                        ? session.overlapping(source, message, Long.MAX_VALUE, queued.broker())
+                        : List.of());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -24,6 +25,21 @@ interface MessagePackets {
      */
     @Nullable
     Omission omission(Message message, long expiresAtMillis, Qos qos, SubscriptionOptions options);
+
+    /** Whether one copy of a message may serve several subscriptions. */
+    default boolean mergesOverlaps() {
+        return false;
+    }
+
+    /** Whether No Local excludes a message from a subscription. */
+    default boolean isOwn(Message message, SubscriptionOptions options) {
+        return false;
+    }
+
+    /** Whether the receiver accepts the size of one copy for several subscriptions. */
+    default boolean acceptsMerged(Message message, List<SubscriptionOptions> options) {
+        return true;
+    }
 
     /** Messages of a light queue are not delivered. */
     void omitted(OmittedMessages messages);
@@ -53,9 +69,13 @@ interface MessagePackets {
     /** A message of a light queue. */
     Supplier<?> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source);
 
-    /** A message that was in flight on the last connection; null if it cannot be sent again. */
+    /**
+     * A message that was in flight on the last connection; null if it cannot be sent again.
+     *
+     * @param options of the subscriptions for which it is sent
+     */
     @Nullable
-    Object again(Delivery delivery, Message message, SubscriptionOptions options);
+    Object again(Delivery delivery, Message message, List<SubscriptionOptions> options);
 
     /** A retained message for a subscription. */
     default Supplier<?> retained(Message message, Qos qos, int packetId, SubscriptionOptions options) {

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +167,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (cursor != null) {
             cursor.rest();
         }
+    }
+
+    /** The options of all subscriptions for which a message is sent. */
+    List<SubscriptionOptions> optionsFor(StoredMessage stored) {
+        return subscription.optionsWith(session.overlapping(subscription, stored, broker));
     }
 
     /** [MQTT-3.8.4-6] */

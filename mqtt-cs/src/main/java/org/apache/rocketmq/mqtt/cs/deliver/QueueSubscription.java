@@ -279,10 +279,17 @@ public final class QueueSubscription {
     }
 
     /** Whether the subscription gets a message of another queue, too. */
-    boolean includes(StoredMessage stored, String broker) {
-        return filter != null
-                && filter.matches(stored.message().topic())
-                && stored.commitLogOffset() >= from.at(broker);
+    boolean includes(Message message, long position, String broker) {
+        return filter != null && filter.matches(message.topic()) && position >= from.at(broker);
+    }
+
+    /** The options for one copy that also serves other subscriptions. */
+    List<SubscriptionOptions> optionsWith(List<QueueSubscription> others) {
+        return others.isEmpty()
+                ? List.of(options)
+                : Stream.concat(Stream.of(this), others.stream())
+                        .map(each -> each.options)
+                        .toList();
     }
 
     /** How many messages are in the queue behind the last one that was read. */

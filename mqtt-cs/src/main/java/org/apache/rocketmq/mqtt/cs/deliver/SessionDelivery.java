@@ -231,18 +231,27 @@ public final class SessionDelivery {
 
     /**
      * The other subscriptions that get a message, if the client is sent one copy for all of them [MQTT-3.3.5-1]. A client
-     * of MQTT 5.0 gets a copy with the options of each.
+     * of MQTT 5.0 gets a copy with the options of each, unless the settings say otherwise.
      */
     List<QueueSubscription> overlapping(QueueSubscription subscription, StoredMessage stored, String broker) {
+        return overlapping(subscription, stored.message(), stored.commitLogOffset(), broker);
+    }
+
+    /** @param position log position of the message; {@link Long#MAX_VALUE} to ignore where the subscriptions start */
+    List<QueueSubscription> overlapping(QueueSubscription subscription, Message message, long position, String broker) {
         List<QueueSubscription> others = List.of();
-        for (int i = 0; i < ordered.size() && subscription.hasFilter() && !packets.areMqtt5(); i++) {
+        for (int i = 0; i < ordered.size() && subscription.hasFilter() && packets.mergesOverlaps(); i++) {
             QueueSubscription other = ordered.get(i);
-            if (other != subscription && other.includes(stored, broker)) {
+            if (other != subscription
+                    && other.includes(message, position, broker)
+                    && !packets.isOwn(message, other.options)) {
                 others = others.isEmpty() ? new ArrayList<>(2) : others;
                 others.add(other);
             }
         }
-        return others;
+        return others.isEmpty() || packets.acceptsMerged(message, subscription.optionsWith(others))
+                ? others
+                : List.of();
     }
 
     /**

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class PublishEncoderTest {
 
-    private static final Head HEAD = new Head(Qos.AT_MOST_ONCE, 0, false, false, 0);
+    private static final Head HEAD = new Head(Qos.AT_MOST_ONCE, 0, false, false, List.of());
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
 
@@ -51,11 +51,12 @@ final class PublishEncoderTest {
             int size = encode(new PublishEncoder(Integer.MAX_VALUE, 0), message);
             for (int limit = size; limit < size + 8; limit++) {
                 PublishEncoder encoder = new PublishEncoder(limit, 1);
-                assertThat(encoder.accepts(message, Qos.AT_MOST_ONCE, 0)).isTrue();
+                assertThat(encoder.accepts(message, Qos.AT_MOST_ONCE, List.of()))
+                        .isTrue();
                 assertThat(encode(encoder, message)).isBetween(size, limit);
                 assertThat(encode(encoder, message)).isLessThanOrEqualTo(size);
             }
-            assertThat(new PublishEncoder(size - 1, 1).accepts(message, Qos.AT_MOST_ONCE, 0))
+            assertThat(new PublishEncoder(size - 1, 1).accepts(message, Qos.AT_MOST_ONCE, List.of()))
                     .isFalse();
         }
     }

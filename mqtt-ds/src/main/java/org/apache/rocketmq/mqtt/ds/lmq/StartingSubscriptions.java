@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
-import java.util.function.BiConsumer;
 import java.util.Collection;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a subscription start with a message that this gateway stores while it asks the brokers for the ends of their logs.
@@ -58,7 +58,8 @@ final class StartingSubscriptions {
      * @param known ends of the logs before this call: a message before them is one that was stored earlier and sent again
      * @param askEnds asks the brokers
      */
-    CompletionStage<StartPoint> startPoint(QueueName queue, StartPoint known, Supplier<CompletionStage<StartPoint>> askEnds) {
+    CompletionStage<StartPoint> startPoint(
+            QueueName queue, StartPoint known, Supplier<CompletionStage<StartPoint>> askEnds) {
         NextMessage next = waiting.compute(queue, (name, present) -> {
             NextMessage entry = present == null ? new NextMessage() : present;
             entry.subscriptions++;
@@ -67,11 +68,14 @@ final class StartingSubscriptions {
         return CompletableFuture.completedStage(queue)
                 .thenCompose(begun -> askEnds.get())
                 .thenCompose(ends -> next.sendAnswered(after).thenApply(answered -> ends))
-                .whenComplete((ends, fault) -> waiting.computeIfPresent(queue, (name, entry) -> entry == next && --entry.subscriptions == 0 ? null : entry))
+                .whenComplete((ends, fault) -> waiting.computeIfPresent(
+                        queue, (name, entry) -> entry == next && --entry.subscriptions == 0 ? null : entry))
                 .thenApply(ends -> {
                     Stored first = next.stored;
-                    boolean isMissed = first != null
-                            && known.marks().containsKey(first.broker)
+                    if (first == null) {
+                        return ends;
+                    }
+                    boolean isMissed = known.marks().containsKey(first.broker)
                             && first.position >= known.at(first.broker)
                             && first.position < ends.at(first.broker);
                     return isMissed ? ends.with(first.broker, first.position) : ends;

@@ -111,9 +111,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "no broker delivers to devices: " + cluster.findings()));
         }
-        return starting.startPoint(queueOf(filter), recentPoint(), () -> readBackendTopics
-                .apply(filter)
-                .thenCompose(done -> cluster.commitLogs().refreshMarks()));
+        return starting.startPoint(
+                queueOf(filter),
+                recentPoint(),
+                () -> readBackendTopics
+                        .apply(filter)
+                        .thenCompose(done -> cluster.commitLogs().refreshMarks()));
     }
 
     @Override

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.lmq;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import java.util.concurrent.CompletableFuture;
 import java.util.Map;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class StartingSubscriptionsTest {
 
@@ -44,7 +45,9 @@ final class StartingSubscriptionsTest {
     @Test
     void anAnswerForOneSubscriptionLeavesTheOthersWaiting() {
         CompletableFuture<StartPoint> waiting = subscribe();
-        assertThat(starting.startPoint(QUEUE, at(100), () -> CompletableFuture.completedFuture(at(150))).toCompletableFuture()).isCompletedWithValue(at(150));
+        assertThat(starting.startPoint(QUEUE, at(100), () -> CompletableFuture.completedFuture(at(150)))
+                        .toCompletableFuture())
+                .isCompletedWithValue(at(150));
         starting.onStored(QUEUE, "b", 200);
         ends.complete(at(400));
         assertThat(waiting).isCompletedWithValue(at(200));
