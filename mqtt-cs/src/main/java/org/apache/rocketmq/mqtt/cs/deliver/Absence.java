@@ -24,6 +24,10 @@ public final class Absence {
     private final Channel channel;
     private final long sinceNanos = System.nanoTime();
     private StartPoint end = StartPoint.EARLIEST;
+    /** Also has the answers that came after the CONNACK, and are therefore behind the end. */
+    private StartPoint latestEnd = StartPoint.EARLIEST;
+
+    private long endMillis;
     private boolean asking;
 
     /** To be created after the last connection of the session was closed. */
@@ -39,6 +43,8 @@ public final class Absence {
                 () -> queues.currentPoint(sinceNanos),
                 now -> {
                     end = now;
+                    latestEnd = now;
+                    endMillis = System.currentTimeMillis();
                     onEnd.run();
                 },
                 onFailure);
@@ -46,24 +52,28 @@ public final class Absence {
 
     /** Whether a message may have been stored before the client connected again. */
     boolean mayInclude(StoredMessage message, String broker) {
-        if (end.at(broker) == StartPoint.UNKNOWN) {
+        if (end.at(broker) != StartPoint.UNKNOWN) {
+            return message.commitLogOffset() < end.at(broker);
+        }
+        if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
             complete(queues.pointSince(sinceNanos)); // the broker may have answered later
-            if (end.at(broker) == StartPoint.UNKNOWN) {
+            if (latestEnd.at(broker) == StartPoint.UNKNOWN) {
                 askAgain();
             }
         }
-        return message.commitLogOffset() < end.at(broker);
+        // The broker was slow, so the time decides. Its late answer limits the effect of a clock that is behind.
+        return message.storedAtMillis() <= endMillis && message.commitLogOffset() < latestEnd.at(broker);
     }
 
-    /** Where the log of a broker ended; {@link StartPoint#UNKNOWN} if the broker has not told it. */
+    /** Where the log of a broker ended; {@link StartPoint#UNKNOWN} if the broker has not told it in time. */
     long end(String broker) {
         return end.at(broker);
     }
 
     private void complete(StartPoint now) {
-        Map<String, Long> marks = new HashMap<>(end.marks());
+        Map<String, Long> marks = new HashMap<>(latestEnd.marks());
         marks.replaceAll((broker, mark) -> mark == StartPoint.UNKNOWN ? now.at(broker) : mark);
-        end = new StartPoint(marks);
+        latestEnd = new StartPoint(marks);
     }
 
     private void askAgain() {

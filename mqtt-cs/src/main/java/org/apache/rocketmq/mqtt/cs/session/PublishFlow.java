@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -60,6 +61,8 @@ final class PublishFlow {
     private final PublishHistory history = new PublishHistory();
     private PublishPermit permit;
     private long keys;
+    /** Null until a persistent session publishes at QoS 2. */
+    private @Nullable RecordQueue records;
     /** Messages that the store has not finished. */
     private int storing;
     /** Null until the client publishes. */
@@ -124,13 +127,26 @@ final class PublishFlow {
         }
         session.node.meters().published(publish.qos()).increment();
         switch (publish.qos()) {
-            case AT_MOST_ONCE ->
-                storeAndAcknowledge(publish, null, message -> store.store(message, origin, null, history));
-            case AT_LEAST_ONCE ->
-                storeAndAcknowledge(
-                        publish, pubAcks.add(packetId), message -> store.store(message, origin, null, history));
+            case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, this::store);
+            case AT_LEAST_ONCE -> storeAndAcknowledge(publish, pubAcks.add(packetId), this::store);
             case EXACTLY_ONCE -> storeOnce(publish);
         }
+    }
+
+    private CompletionStage<Void> store(Message message) {
+        return inOrder(() -> store.store(message, origin, null, history));
+    }
+
+    private CompletionStage<Void> inOrder(Supplier<CompletionStage<Void>> storing) {
+        return records == null ? storing.get() : records.add(storing);
+    }
+
+    private RecordQueue records() {
+        if (records == null) {
+            records = new RecordQueue(
+                    task -> session.schedule(task, session.node.settings().metadataTimeout()));
+        }
+        return records;
     }
 
     private void countForRate(Publish publish) {
@@ -193,9 +209,9 @@ final class PublishFlow {
             session.writer.add(new SessionChange.Received(packetId, key));
             CompletionStage<Void> recorded = session.writer.flush();
             storeAndAcknowledge(
-                    publish, ack, message -> recorded.thenCompose(done -> store.store(message, origin, attempt)));
+                    publish, ack, message -> records().add(recorded, () -> store.store(message, origin, attempt)));
         } else {
-            storeAndAcknowledge(publish, ack, message -> store.store(message, origin, attempt));
+            storeAndAcknowledge(publish, ack, message -> inOrder(() -> store.store(message, origin, attempt)));
         }
     }
 

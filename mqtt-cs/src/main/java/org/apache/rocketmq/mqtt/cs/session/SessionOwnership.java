@@ -155,10 +155,10 @@ public final class SessionOwnership {
                 fault -> failed(fault, onFailure));
     }
 
-    /** The last connection ended without DISCONNECT [MQTT-3.1.2-8]. */
+    /** The last connection ended without DISCONNECT [MQTT-3.1.2-8]. Only this claim has made its will due. */
     private void publishWillOfLastConnection(Claimed claimed) {
         if (claimed.overtaken() != null) {
-            node.wills().publishDue(claimed.overtaken(), loop);
+            CompletionStage<Void> unused = node.wills().publishEnded(claimed.overtaken(), loop);
         }
     }
 

@@ -67,7 +67,7 @@ public final class WillPublisher {
         due.listen(will -> PortCall.execute(loop, () -> publishDue(will, loop)));
     }
 
-    /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
+    /** Publishes the will of a connection that has just ended here, or was just taken over [MQTT-3.1.2-8]. */
     CompletionStage<Void> publishEnded(DueWill will, EventExecutor loop) {
         return publish(will, !nodes.isLeaseSure(), loop); // with a valid lease, no other node can have published it
     }

@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -65,19 +67,30 @@ final class AbsenceTest {
     }
 
     @Test
-    void deliversQos0OfASilentBrokerFromItsNextAnswerOn() {
+    void deliversQos0AfterTheConnackAlthoughTheBrokerHasNotToldItsEnd() {
+        receiveFromMemoryAndMove(0);
+        gateway.store("a", "away", 0);
+        fakes.endsAreUnknown = true;
+        TestClient moved = connect();
+        long connected = System.currentTimeMillis();
+        await().pollInterval(Duration.ofMillis(1)).until(() -> System.currentTimeMillis() > connected);
+
+        gateway.store("a", "present", 0);
+
+        assertThat(moved.received()).containsExactly(PRESENT, "PUBLISH q0 a present");
+    }
+
+    @Test
+    void deliversQos0OfASilentBrokerFromItsNextAnswerOnAtAnyTime() {
         receiveFromMemoryAndMove(0);
         fakes.endsAreUnknown = true;
         TestClient moved = connect();
-        gateway.store("a", "uncertain", 0);
-        gateway.store("a", "certain", 1);
-        assertThat(moved.received()).containsExactly(PRESENT, "PUBLISH q1 id=1 a certain");
-
         fakes.endsAreUnknown = false;
         fakes.toldEnds = fakes.store.recentPoint();
+
         gateway.store("a", "next", 0);
 
-        assertThat(moved.received()).containsExactly("PUBLISH q0 a next");
+        assertThat(moved.received()).containsExactly(PRESENT, "PUBLISH q0 a next");
     }
 
     /** Returns the end of the log before the message. */

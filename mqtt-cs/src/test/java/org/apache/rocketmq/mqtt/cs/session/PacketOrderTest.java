@@ -135,6 +135,35 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aMessageStaysBehindOneOfQos2ThatIsBeingRecorded() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.writes.shut();
+        device.send(publish("a", "1", 2, 7), publish("a", "2", 1, 8), publish("a", "3", 2, 9), publish("a", "4"));
+        open(fakes.writes);
+        assertThat(stored()).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void aMessagePassesOneOfQos2IfTheMetadataDoesNotAnswer() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.writes.shut();
+        device.send(publish("a", "1", 2, 7), publish("a", "2", 1, 8));
+        gateway.pass(Duration.ofMinutes(1));
+        assertThat(device.received()).containsExactly("PUBACK 8");
+        open(fakes.writes);
+        assertThat(stored()).containsExactly("2", "1");
+    }
+
+    /** A search takes so long on a busy broker that the will would follow the messages of the new connection. */
+    @Test
+    void theWillOfATakeoverIsStoredWithoutASearch() {
+        gateway.connect(device(PERSISTENT | WILL));
+        gateway.open().send(device(PERSISTENT), publish("status", "online"));
+        assertThat(stored()).containsExactly("will", "online");
+        assertThat(fakes.lookedFor).hasValue(0);
+    }
+
+    @Test
     void aPubrelBehindItsPublishIsAnsweredAfterIt() {
         fakes.appends.shut();
         client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));
