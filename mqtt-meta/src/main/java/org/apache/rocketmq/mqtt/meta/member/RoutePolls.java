@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
@@ -54,9 +55,9 @@ final class RoutePolls {
             }
             polls.add(poll);
         }
-        serve(poll, waitMillis <= 0);
+        serve(poll, delta -> waitMillis <= 0);
         if (!poll.answer().isDone()) {
-            scheduler.after(waitMillis, () -> serve(poll, true));
+            scheduler.after(waitMillis, () -> serve(poll, delta -> true));
         }
         checkBarriers();
         return poll.answer();
@@ -92,16 +93,18 @@ final class RoutePolls {
             wakeScheduled = false;
             all = List.copyOf(polls);
         }
-        all.forEach(poll -> serve(poll, false));
+        // A new poll does not end for wills: it would not wait at all while the node is publishing them.
+        all.forEach(poll -> serve(poll, RouteDelta::hasWills));
     }
 
-    private void serve(Poll poll, boolean isDue) {
+    /** @param isDue whether an answer without changes is sent */
+    private void serve(Poll poll, Predicate<RouteDelta> isDue) {
         if (poll.answer().isDone()) {
             return;
         }
         try {
             RouteDelta delta = (RouteDelta) state.ask(poll.query());
-            if (isDue || hasChanges(poll.query(), delta)) {
+            if (isDue.test(delta) || hasChanges(poll.query(), delta)) {
                 drop(poll);
                 poll.answer().complete(delta);
             }

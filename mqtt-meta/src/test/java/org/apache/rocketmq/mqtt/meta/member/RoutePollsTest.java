@@ -7,11 +7,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -83,6 +92,24 @@ final class RoutePollsTest {
         apply(new Command.TakeDuty("n2", 1, "d"));
 
         assertThat(clusterState(done(held)).duties()).containsEntry("d", "n2");
+    }
+
+    @Test
+    void pollCompletesWhenADelayedWillIsDue() {
+        apply(new Command.LeaveNode("n2", 1));
+        ClientId client = new ClientId("c");
+        Will will = new Will(
+                new TopicName("t"), Payload.EMPTY, Qos.AT_MOST_ONCE, false, 1, Will.NEVER, PublishProperties.NONE);
+        apply(new Command.ClaimSession(client, "n1", true, will, Map.of(), 100L));
+        long epoch = Objects.requireNonNull(
+                        ((Answer.FoundClient) member.ask(new Query.FindClient(client, true))).client())
+                .epoch();
+        apply(new Command.EndSession("n1", new Claim(client, epoch), List.of()));
+        RouteDelta known = poll("n1", -1);
+        Query.RouteChanges changes =
+                new Query.RouteChanges("n1", 1, known.latest(), 9, null, Query.RouteChanges.NO_CLUSTER_STATE);
+        RouteDelta answer = known.hasWills() ? known : done(polls.poll(changes, LONG_MILLIS));
+        assertThat(answer.hasWills()).isTrue();
     }
 
     private static ClusterState clusterState(RouteDelta delta) {
