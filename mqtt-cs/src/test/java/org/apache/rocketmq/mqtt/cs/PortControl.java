@@ -80,6 +80,11 @@ public final class PortControl {
         held.remove(index).carryOut();
     }
 
+    /** Fails a held call for good. */
+    public synchronized void refuse(int index) {
+        held.remove(index).answer().completeExceptionally(new GatewayException(Category.REFUSED, "port refuses"));
+    }
+
     /** @param index 0: the oldest held call */
     public synchronized void fail(int index) {
         held.remove(index).answer().completeExceptionally(new GatewayException(Category.RETRY, "port is away"));

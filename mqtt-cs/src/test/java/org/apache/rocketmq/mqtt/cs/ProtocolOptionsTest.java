@@ -13,7 +13,7 @@ final class ProtocolOptionsTest {
         return new TestGateway(
                 fakes,
                 ConnectSettings.builder()
-                        .with(settings -> settings.protocol = new ProtocolOptions(offer, false, hidesDenials, false)));
+                        .with(settings -> settings.protocol = new ProtocolOptions(offer, false, hidesDenials, false, 64)));
     }
 
     @ParameterizedTest

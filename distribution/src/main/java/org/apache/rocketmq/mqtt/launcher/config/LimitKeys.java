@@ -39,6 +39,9 @@ final class LimitKeys {
     static final Key<Integer> MAX_UNANSWERED_BYTES = CLIENT.key(
                     "maxUnansweredBytes", "4194304", Syntax.number(1, Integer.MAX_VALUE, "bytes"))
             .describe("The same limit in bytes of messages.");
+    static final Key<Integer> RECEIVE_MAXIMUM = CLIENT.key("receiveMaximum", "16384", Syntax.number(1, 16_384))
+            .describe(
+                    "Receive Maximum in the CONNACK of MQTT 5.0. A client with more unreleased messages of QoS 2 is disconnected.");
     static final Key<Integer> MAX_TOPIC_LENGTH = CLIENT.key("maxTopicLength", "4096", Syntax.number(1, 65_535, "bytes"))
             .describe("Longest topic or topic filter, in UTF-8.");
     static final Key<Integer> MAX_TOPIC_LEVELS = CLIENT.key("maxTopicLevels", "256", Syntax.number(1, 65_536))
@@ -52,7 +55,7 @@ final class LimitKeys {
             .describe("Messages of QoS 1 and 2 that a client may receive before it acknowledges the first of them.");
     static final Key<Duration> RETRY_INTERVAL = DELIVERY.key("retryIntervalSeconds", "30", Syntax.seconds(1, 86_400))
             .describe(
-                    "How long an MQTT 3.x client may take to acknowledge a message of QoS 1 before it is sent again; doubles each time. "
+                    "How long an MQTT 3.x client may acknowledge nothing before its messages of QoS 1 are sent again; doubles each time. "
                             + "Messages of a shared subscription go to another member after this time, with any version of MQTT.");
     static final Key<Integer> MAX_ATTEMPTS = DELIVERY.key("maxRetryTime", "15", Syntax.number(1, 1_000_000))
             .describe("How often such a message is sent before it becomes a dead letter.");

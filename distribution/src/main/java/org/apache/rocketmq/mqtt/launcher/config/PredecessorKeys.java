@@ -51,7 +51,7 @@ final class PredecessorKeys {
             ignored(CONNECT, "enableSharedSubscription", "shared subscriptions are always supported"),
             ignored(CONNECT, "enableSubscriptionIdentifier", "subscription identifiers are always supported"),
             ignored(CONNECT, "topicAliasMaximum", "clients may use 16 topic aliases"),
-            ignored(CONNECT, "serverReceiveMaximum", "set `maxUnansweredPublishes`"),
+            ignored(CONNECT, "serverReceiveMaximum", "set `receiveMaximum`"),
             unsupported(META, "raftServiceName", "set membersAddress"),
             ignored(META, "raftNodePort", "set selfAddress"),
             ignored(META, "metaPort", "set selfAddress"),

@@ -235,7 +235,8 @@ public record Settings(
                         checked.get(LimitKeys.TOPIC_ALIAS_OFFER).toUpperCase(Locale.ROOT)),
                 checked.get(LimitKeys.END_EMPTY_GROUPS),
                 checked.get(AclKeys.HIDE_DENIALS),
-                checked.get(LimitKeys.MERGE_OVERLAPS));
+                checked.get(LimitKeys.MERGE_OVERLAPS),
+                checked.get(LimitKeys.RECEIVE_MAXIMUM));
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
         settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);

@@ -56,7 +56,7 @@ final class ConnAckProperties {
             answer.with(Property.SERVER_KEEP_ALIVE, keepAliveSeconds(connect)); // [MQTT5-3.2.2-21]
         }
         if (requested.wantsLimits()) {
-            answer.with(Property.RECEIVE_MAXIMUM, settings.maxUnansweredPublishes())
+            answer.with(Property.RECEIVE_MAXIMUM, settings.protocol().receiveMaximum())
                     .with(Property.MAXIMUM_PACKET_SIZE, settings.maxPacketSize());
             boolean acceptsAliases = requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0) > 0;
             if (settings.protocol().aliasOffer().includes(connect.cleanSession(), acceptsAliases)) {

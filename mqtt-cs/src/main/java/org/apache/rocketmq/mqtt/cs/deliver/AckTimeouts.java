@@ -33,14 +33,19 @@ import org.slf4j.LoggerFactory;
  * doubles each time. After the last attempt it goes to the dead-letter queue. QoS 2: the message stays in flight,
  * because only its packet id prevents a duplicate, but no longer counts in the window.
  *
- * <p>Compares the messages in flight at a fixed interval. A message that has not changed since the last check has timed
- * out, after one to two intervals. Event loop only; ends with the session.
+ * <p>Checks at a fixed interval. The messages of the last check time out if the client has acknowledged nothing since:
+ * one to two intervals after its last acknowledgement. So a slow client that makes progress gets nothing twice. Only a
+ * message that it skips, by acknowledging later ones, times out all the same, after {@value #MAX_SKIPPED_CHECKS}
+ * intervals. Event loop only; ends with the session.
  */
 final class AckTimeouts {
 
     private static final Logger LOG = LoggerFactory.getLogger(AckTimeouts.class);
 
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(10);
+
+    /** High, because a worker with several threads finishes short jobs before a long one. */
+    private static final int MAX_SKIPPED_CHECKS = 10;
 
     private final SessionDelivery session;
     private final ClientId client;
@@ -51,6 +56,13 @@ final class AckTimeouts {
     private final Set<Fingerprint> acknowledged = new HashSet<>(0);
 
     private List<Delivery> lastCheck = List.of();
+    private long acknowledgementsAtLastCheck;
+    /** How many checks have found each skipped message, by packet id. */
+    private Map<Integer, Integer> skipped = Map.of();
+
+    /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
+    private @Nullable Long lateAckNanos;
+
     private @Nullable QueueSubscription retryQueue;
     private @Nullable Future<?> timer;
 
@@ -104,14 +116,37 @@ final class AckTimeouts {
     private void check() {
         timer = null;
         Inflight inflight = session.inflight();
-        List<Delivery> late = lastCheck.stream().filter(inflight::isUnchanged).toList();
-        late.forEach(this::timedOut);
-        if (!late.isEmpty()) {
+        List<Delivery> unchanged =
+                lastCheck.stream().filter(inflight::isUnchanged).toList();
+        if (inflight.acknowledgements() != acknowledgementsAtLastCheck) {
+            checkSkipped(unchanged.stream().filter(inflight::isSkipped).toList());
+        } else if (!unchanged.isEmpty() && !mayHaveUnreadAcknowledgements()) {
+            skipped = Map.of();
+            unchanged.forEach(this::timedOut);
             session.shared.stall();
         }
+        acknowledgementsAtLastCheck = inflight.acknowledgements();
         lastCheck = inflight.snapshot();
         if (!lastCheck.isEmpty()) {
             start();
+        }
+    }
+
+    /** The gateway does not read from the client, although the client reads. */
+    private boolean mayHaveUnreadAcknowledgements() {
+        return !session.channel.config().isAutoRead() && session.channel.isWritable();
+    }
+
+    private void checkSkipped(List<Delivery> deliveries) {
+        Map<Integer, Integer> before = skipped;
+        skipped = deliveries.isEmpty() ? Map.of() : new HashMap<>();
+        for (Delivery delivery : deliveries) {
+            int checks = before.getOrDefault(delivery.packetId(), 0) + 1;
+            if (checks < MAX_SKIPPED_CHECKS) {
+                skipped.put(delivery.packetId(), checks);
+            } else {
+                timedOut(delivery);
+            }
         }
     }
 
@@ -212,6 +247,7 @@ final class AckTimeouts {
 
     /** The client has acknowledged a message that was moved to the retry queue: its copy is not delivered. */
     void acknowledgedLate(Fingerprint fingerprint) {
+        lateAckNanos = session.loop.executor.ticker().nanoTime();
         if (copies.containsKey(fingerprint)) {
             acknowledged.add(fingerprint);
         }
@@ -232,6 +268,18 @@ final class AckTimeouts {
             acknowledged.remove(fingerprint);
         }
         return isAcknowledged;
+    }
+
+    /** How long all copies wait because the client works through their originals after a pause. */
+    Duration catchUpDelay() {
+        if (lateAckNanos == null || !session.inflight().hasMoved()) {
+            return Duration.ZERO;
+        }
+        Duration left = session.loop
+                .settings
+                .retryAfter()
+                .minusNanos(session.loop.executor.ticker().nanoTime() - lateAckNanos);
+        return left.isNegative() ? Duration.ZERO : left;
     }
 
     /** How long a copy must still wait in the retry queue. */

@@ -40,9 +40,17 @@ final class Inflight {
     private final Gauge gauge;
     private int lastId;
     private long bytesInMemory;
+    private long lastNumber;
+    /** The highest number of a message that the client has acknowledged. */
+    private long acknowledgedNumber;
 
-    /** @param atMillis 0 if an earlier connection sent the message first */
-    private record Sent(Delivery delivery, long atMillis) {}
+    private long acknowledgements;
+
+    /**
+     * @param atMillis 0 if an earlier connection sent the message first
+     * @param number counts the messages in the order in which they were sent
+     */
+    private record Sent(Delivery delivery, long atMillis, long number) {}
 
     /** @param window most messages in flight, 1..65535 */
     Inflight(int window, Gauge gauge) {
@@ -76,7 +84,7 @@ final class Inflight {
     }
 
     private void put(Delivery delivery, long sentAtMillis) {
-        deliveries.put(delivery.packetId(), new Sent(delivery, sentAtMillis));
+        deliveries.put(delivery.packetId(), new Sent(delivery, sentAtMillis, ++lastNumber));
         lastId = delivery.packetId();
         bytesInMemory += sizeInMemory(delivery);
         gauge.up();
@@ -112,13 +120,41 @@ final class Inflight {
         return true;
     }
 
+    /** The client has sent its last acknowledgement for a message. @return false if no message has the packet id */
+    boolean acknowledge(int packetId) {
+        Sent sent = deliveries.get(packetId);
+        if (sent != null) {
+            count(sent);
+        }
+        return remove(packetId);
+    }
+
+    private void count(Sent acknowledged) {
+        acknowledgements++;
+        acknowledgedNumber = Math.max(acknowledgedNumber, acknowledged.number);
+    }
+
+    /** How often the client has acknowledged a message, also a moved one. */
+    long acknowledgements() {
+        return acknowledgements;
+    }
+
+    /** Whether the client has acknowledged a message that was sent after this one. */
+    boolean isSkipped(Delivery delivery) {
+        Sent sent = deliveries.get(delivery.packetId());
+        return sent != null && sent.number < acknowledgedNumber;
+    }
+
     /** The client has sent PUBREC. @return false if no message has the packet id */
     boolean release(int packetId) {
         Sent sent = deliveries.get(packetId);
         if (sent == null) {
             return false;
         }
-        deliveries.put(packetId, new Sent(sent.delivery.release(), sent.atMillis));
+        if (!sent.delivery.released()) {
+            count(sent);
+        }
+        deliveries.put(packetId, new Sent(sent.delivery.release(), sent.atMillis, sent.number));
         overdue.remove(packetId);
         return true;
     }
@@ -156,6 +192,10 @@ final class Inflight {
         return true;
     }
 
+    boolean hasMoved() {
+        return !moved.isEmpty();
+    }
+
     boolean canMove() {
         return moved.size() < maxOverdue;
     }
@@ -173,7 +213,11 @@ final class Inflight {
     /** Frees the packet id of a moved message. @return null if no moved message has the id */
     @Nullable
     Fingerprint removeMoved(int packetId) {
-        return moved.remove(packetId);
+        Fingerprint removed = moved.remove(packetId);
+        if (removed != null) {
+            acknowledgements++;
+        }
+        return removed;
     }
 
     void clear() {

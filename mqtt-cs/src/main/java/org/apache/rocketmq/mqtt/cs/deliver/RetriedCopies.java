@@ -28,15 +28,21 @@ final class RetriedCopies {
         if (delayedOffset != copy.offset()) {
             delayedOffset = copy.offset();
             boolean isOld = source.subscription.mayBeOfAbsence(copy, source.broker());
-            Duration left = isOld ? Duration.ZERO : session.ackTimeouts.retryDelay(copy);
-            if (!left.isZero()) {
-                delay = session.loop.schedule(left, () -> {
-                    delay = null;
-                    source.onReady();
-                });
-            }
+            waitFor(isOld ? Duration.ZERO : session.ackTimeouts.retryDelay(copy));
+        }
+        if (delay == null) {
+            waitFor(session.ackTimeouts.catchUpDelay());
         }
         return delay != null;
+    }
+
+    private void waitFor(Duration time) {
+        if (!time.isZero()) {
+            delay = session.loop.schedule(time, () -> {
+                delay = null;
+                source.onReady();
+            });
+        }
     }
 
     /** Whether the client has acknowledged the message of a copy. A full window brings it here again: false then. */

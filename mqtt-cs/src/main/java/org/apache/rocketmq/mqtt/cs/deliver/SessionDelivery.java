@@ -356,7 +356,7 @@ public final class SessionDelivery {
 
     /** Also for a PUBREC that refuses the message, which ends the exchange [MQTT5-4.3.3-4]. */
     public void pubComp(int packetId) {
-        if (inflight != null && inflight.remove(packetId)) {
+        if (inflight != null && inflight.acknowledge(packetId)) {
             completed(packetId);
         } else {
             loop.meters.unexpectedAcks.increment();

@@ -27,8 +27,8 @@ public enum DisconnectReason {
     EXPIRED(ReasonCode.NOT_AUTHORIZED),
     /** A message could not be stored, so it must not be acknowledged. */
     STORE_FAILED(ReasonCode.SERVER_BUSY),
-    /** A subscription failed, and MQTT 3.1 has no return code for that. */
-    SUBSCRIBE_FAILED(ReasonCode.UNSPECIFIED_ERROR),
+    /** A subscription was not finished in time, or it is refused and MQTT 3.1 has no return code for that. */
+    SUBSCRIBE_FAILED(ReasonCode.SERVER_BUSY),
     /** The metadata did not store the end of a subscription in time. UNSUBACK has no return code for that. */
     UNSUBSCRIBE_FAILED(ReasonCode.SERVER_BUSY),
     /** The metadata did not store the session in time. The client was sent CONNACK with return code 3. */

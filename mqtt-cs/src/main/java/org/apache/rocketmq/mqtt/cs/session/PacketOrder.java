@@ -145,16 +145,12 @@ final class PacketOrder {
     private boolean areKnownMessagesSent() {
         if (known == KnownMessages.NOT_AWAITED) {
             known = KnownMessages.AWAITED;
-            afterKnownMessages(() -> {
+            session.delivery.afterKnownMessages(() -> {
                 known = KnownMessages.SENT;
                 proceed();
             });
         }
         return known == KnownMessages.SENT;
-    }
-
-    private void afterKnownMessages(Runnable then) {
-        then.run();
     }
 
     private int sizeOf(Object input) {

@@ -57,8 +57,7 @@ final class PendingRequests {
             Runnable onEmpty) {
         this.inbound = inbound;
         this.all = all;
-        // An MQTT 5.0 client knows the limit for its messages. Its other packets are read at this limit
-        // [MQTT5-4.9.0-3].
+        // With a Receive Maximum up to the limit, other packets are read while the quota is used up [MQTT5-4.9.0-3].
         this.maxCount = (dialect.isMqtt5() ? 2 : 1) * settings.maxUnansweredPublishes();
         this.maxBytes = settings.maxUnansweredBytes();
         this.onFull = onFull;

@@ -85,4 +85,10 @@ final class PendingSubscribe {
                                 : request.code)
                         .toList());
     }
+
+    void cancelTimeout() {
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+    }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
+
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -42,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Event loop only; ends with the session.
  */
 final class PublishFlow {
-
-    /** Most packet ids of QoS 2 in a persistent session. */
-    private static final int MAX_UNRELEASED = 16_384;
 
     private final SessionHandler session;
     private final Origin.Published origin;
@@ -159,12 +158,12 @@ final class PublishFlow {
 
     /**
      * Closes the connection if an MQTT 5.0 client has sent more messages of QoS 2 than the Receive Maximum in CONNACK
-     * [MQTT5-3.3.4-7]. Common client libraries ignore it when they publish much at QoS 1: then the gateway reads more
-     * slowly, as from clients of MQTT 3.x. Paho for Python also ignores it for the messages that it sends again after a
-     * reconnect. They are accepted, because otherwise each of its connections would end in the same way.
+     * [MQTT5-3.3.4-7]. Common client libraries ignore it, so it is as high as a session can store, and the gateway slows
+     * a burst by reading more slowly, as from clients of MQTT 3.x. Messages of QoS 1, and those that a client sends again
+     * after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
      */
     private boolean exceedsReceiveMaximum() {
-        int most = session.node.settings().maxUnansweredPublishes();
+        int most = session.node.settings().protocol().receiveMaximum();
         boolean isTold =
                 session.client.dialect().isMqtt5() && session.client.requested().wantsLimits();
         if (!isTold || unreleased.cardinality() < most) {
@@ -172,7 +171,7 @@ final class PublishFlow {
         }
         session.reject(new Fault(
                 Fault.Kind.RECEIVE_MAXIMUM,
-                "more than " + most + " messages of QoS 2 not released (expected: at most maxUnansweredPublishes)"));
+                "more than " + most + " messages of QoS 2 not released (expected: at most receiveMaximum)"));
         return true;
     }
 

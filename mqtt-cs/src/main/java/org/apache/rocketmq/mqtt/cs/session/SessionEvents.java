@@ -160,11 +160,15 @@ final class SessionEvents {
     private void reportFailures(SessionHandler session, PendingSubscribe packet) {
         for (Request request : packet.requests) {
             if (request.code == ReasonCode.UNSPECIFIED_ERROR) {
-                session.node.meters().subscriptionsFailed.increment();
-                if (events.areUsed()) {
-                    events.notSubscribed(event(session, new NotSubscribed(request.wanted.filter())));
-                }
+                notSubscribed(session, request);
             }
+        }
+    }
+
+    void notSubscribed(SessionHandler session, Request request) {
+        session.node.meters().subscriptionsFailed.increment();
+        if (events.areUsed()) {
+            events.notSubscribed(event(session, new NotSubscribed(request.wanted.filter())));
         }
     }
 

@@ -90,6 +90,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     private @Nullable DisconnectReason leaving;
 
     private boolean disconnectWaits;
+    /** Whether the client has sent too much, and probably sends more. */
+    private boolean isFlooding;
+
     private boolean inputEnded;
     private boolean ended;
 
@@ -294,6 +297,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             if (accepted) {
                 disconnects.tell(fault.kind().reasonCode(), detail);
             }
+            isFlooding = fault.kind() == Fault.Kind.RECEIVE_MAXIMUM;
             close(DisconnectReason.PROTOCOL_ERROR, detail);
         }
     }
@@ -506,6 +510,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             ownership.end(unwritten, cause.isClaimLost() ? cause : reason, accepted, disconnects.newExpirySeconds);
         }
         channel.flush(); // the last answers
-        channel.close();
+        if (isFlooding) {
+            LingeringClose.close(channel, node.settings().connectTimeout());
+        } else {
+            channel.close();
+        }
     }
 }

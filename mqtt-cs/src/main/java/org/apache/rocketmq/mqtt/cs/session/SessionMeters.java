@@ -6,8 +6,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -34,6 +36,8 @@ public final class SessionMeters {
     final Counter acks;
     private final LogSuppressor tooLarge = new LogSuppressor();
     private final LogSuppressor unstored = new LogSuppressor();
+    private final LogSuppressor delayed = new LogSuppressor();
+    private final LogSuppressor unsubscribed = new LogSuppressor();
     private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
@@ -77,6 +81,27 @@ public final class SessionMeters {
                     address,
                     fault.detail(),
                     tooLarge.suppressed());
+        }
+    }
+
+    /** A subscription gets no messages yet, and the gateway goes on trying. */
+    public void subscriptionDelayed(ClientId client, TopicFilter filter, String cause) {
+        warn(delayed, client, filter, "subscription is delayed: " + cause);
+    }
+
+    /** The gateway gives up a subscription, and the client is not to blame. */
+    void notSubscribed(ClientId client, TopicFilter filter, String cause) {
+        warn(unsubscribed, client, filter, "not subscribed: " + cause);
+    }
+
+    private static void warn(LogSuppressor suppressor, ClientId client, TopicFilter filter, String text) {
+        if (suppressor.isDue(System.nanoTime())) {
+            LOG.warn(
+                    "client={} filter={} {}; {} others since the last such line",
+                    LogText.of(client.value()),
+                    LogText.of(filter.value()),
+                    text,
+                    suppressor.suppressed());
         }
     }
 

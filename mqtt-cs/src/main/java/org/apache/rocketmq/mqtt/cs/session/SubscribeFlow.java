@@ -36,8 +36,6 @@ import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 import org.apache.rocketmq.mqtt.cs.share.OrderBy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles SUBSCRIBE. A subscription is granted in these steps, so that every message which is stored
@@ -50,13 +48,18 @@ import org.slf4j.LoggerFactory;
  *   <li>read the retained messages, send the SUBACK, then send the retained messages.
  * </ol>
  *
- * <p>Several packets take these steps in parallel, and are answered in their order.
+ * <p>Several packets take these steps in parallel, and are answered in their order. Most device libraries ignore an
+ * error in the SUBACK, so a step that fails is repeated, and if the subscription is not finished in time, the
+ * connection is closed: then the device tries again.
  *
  * <p>Owns the client's subscriptions and their routes, until {@link #close}. Event loop only.
  */
 final class SubscribeFlow {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SubscribeFlow.class);
+    /** A SUBSCRIBE takes several steps, so it waits for this many time-outs of the metadata. */
+    private static final int MAX_WAITS = 5;
+
+    private static final Duration STEP_RETRY = Duration.ofMillis(500);
     private static final Duration ROUTE_RETRY = Duration.ofSeconds(1);
 
     /** Approximate memory for one topic filter of a pending request. */
@@ -118,7 +121,12 @@ final class SubscribeFlow {
     private void addMissingRoute(SubscriptionState subscription) {
         if (!subscription.ended) {
             session.call(() -> routes.add(subscription.filter), added -> routeAdded(subscription), fault -> {
-                LOG.warn("client={} filter={} has no route yet", session.client.id(), subscription.filter, fault);
+                session.node
+                        .meters()
+                        .subscriptionDelayed(
+                                session.client.id(),
+                                subscription.filter,
+                                "it has no route yet: " + GatewayException.plainText(fault));
                 Future<?> unused = session.schedule(() -> addMissingRoute(subscription), ROUTE_RETRY);
             });
         }
@@ -127,6 +135,7 @@ final class SubscribeFlow {
     /** @return false if the subscription has ended meanwhile */
     private boolean routeAdded(SubscriptionState subscription) {
         subscription.routed = true;
+        subscription.failure = null;
         if (subscription.delivery != null) {
             subscription.delivery.routed();
         }
@@ -188,8 +197,7 @@ final class SubscribeFlow {
                 () -> requests.forEach(
                         request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
         if (!pending.isReady) {
-            pending.timeout = session.schedule(
-                    () -> timedOut(pending), session.node.settings().metadataTimeout());
+            await(pending, 1);
         }
     }
 
@@ -258,7 +266,7 @@ final class SubscribeFlow {
     /** @param order for a shared subscription */
     private void addRoute(SubscriptionState subscription, OrderBy order) {
         if (!queues.canDeliver()) {
-            failed(subscription, new GatewayException(Category.REFUSED, "no broker has light queues"));
+            refuse(subscription, "no broker has light queues");
             return;
         }
         if (subscription.filter.isShared()) {
@@ -266,7 +274,7 @@ final class SubscribeFlow {
                     session,
                     order,
                     () -> store(subscription, StartPoint.EARLIEST, () -> decideAll(subscription, SUCCESS)),
-                    fault -> failed(subscription, fault));
+                    fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
             return;
         }
         session.call(
@@ -278,25 +286,26 @@ final class SubscribeFlow {
                         decideAll(subscription, SUCCESS);
                     }
                 },
-                fault -> failed(subscription, fault));
+                fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
     }
 
     private void findStartPoint(SubscriptionState subscription) {
         session.call(
                 () -> queues.startPoint(subscription.filter),
                 from -> deliver(subscription, from),
-                fault -> failed(subscription, fault));
+                fault -> failed(subscription, fault, () -> findStartPoint(subscription)));
     }
 
     private void deliver(SubscriptionState subscription, StartPoint from) {
         if (!subscription.ended) {
+            subscription.failure = null;
             try {
                 QueueName queue = queues.queueOf(subscription.filter);
                 subscription.delivery = session.delivery.subscribe(queue, from, subscription.wanted.qos());
                 subscription.delivery.grant(subscription.wanted);
                 subscription.delivery.awaitPrefetch();
             } catch (RuntimeException e) { // plug-ins may throw anything
-                failed(subscription, e);
+                failed(subscription, e, () -> deliver(subscription, from));
                 return;
             }
             session.node.meters().subscriptions.up();
@@ -318,27 +327,54 @@ final class SubscribeFlow {
         });
     }
 
-    private void failed(SubscriptionState subscription, Throwable fault) {
-        LOG.debug("client={} filter={} not subscribed", session.client.id(), subscription.filter, fault);
+    /** @param step is repeated, unless it can never succeed */
+    private void failed(SubscriptionState subscription, Throwable fault, Runnable step) {
+        if (GatewayException.of(fault).category() == Category.REFUSED) {
+            refuse(subscription, GatewayException.plainText(fault));
+            return;
+        }
+        subscription.failure = GatewayException.plainText(fault);
+        Future<?> unused = session.schedule(
+                () -> {
+                    if (!subscription.ended) {
+                        step.run();
+                    }
+                },
+                STEP_RETRY);
+    }
+
+    private void refuse(SubscriptionState subscription, String cause) {
+        session.node.meters().notSubscribed(session.client.id(), subscription.filter, cause);
         remove(subscription);
         removeRoute(subscription);
         decideAll(subscription, UNSPECIFIED_ERROR);
     }
 
-    /** The metadata does not answer: refuses what is not granted, and takes it back when the metadata answers. */
-    private void timedOut(PendingSubscribe pending) {
-        for (Request request : pending.requests) {
-            SubscriptionState subscription = request.subscription;
-            if (request.code == Request.UNDECIDED && subscription != null) {
-                if (!subscription.granted) { // otherwise only its QoS was to change
-                    withdraw(subscription);
-                }
-                decide(request, UNSPECIFIED_ERROR);
-            }
-        }
+    /** @param number of this wait, from 1 */
+    private void await(PendingSubscribe pending, int number) {
+        pending.timeout = session.schedule(
+                () -> timedOut(pending, number), session.node.settings().metadataTimeout());
+    }
+
+    private void timedOut(PendingSubscribe pending, int waits) {
         if (pending.retained != null) {
-            pending.retained.giveUp();
+            pending.retained.giveUp(); // they follow the SUBACK
+            return;
         }
+        List<Request> open = pending.requests.stream()
+                .filter(request -> request.code == Request.UNDECIDED)
+                .toList();
+        SubscriptionState first = Objects.requireNonNull(open.get(0).subscription);
+        if (waits < MAX_WAITS) {
+            session.node.meters().subscriptionDelayed(session.client.id(), first.filter, first.obstacle());
+            await(pending, waits + 1);
+            return;
+        }
+        session.node
+                .meters()
+                .notSubscribed(session.client.id(), first.filter, "connection closed, " + first.obstacle());
+        open.forEach(request -> session.node.events().notSubscribed(session, request));
+        session.close(DisconnectReason.SUBSCRIBE_FAILED, first.obstacle());
     }
 
     private void withdraw(SubscriptionState subscription) {
@@ -349,7 +385,6 @@ final class SubscribeFlow {
 
     /** @param result {@link ReasonCode#SUCCESS} if the subscription is granted, or an error */
     private void decideAll(SubscriptionState subscription, int result) {
-        subscription.granted |= result == SUCCESS;
         List<Request> waiting = List.copyOf(subscription.waiting);
         subscription.waiting.clear(); // first: the last answer can end the session, which decides again
         waiting.forEach(request -> decide(request, result));
@@ -357,13 +392,13 @@ final class SubscribeFlow {
 
     private void decide(Request request, int result) {
         if (request.code != Request.UNDECIDED) {
-            return; // it has timed out
+            return; // a later filter of the packet has withdrawn it
         }
         request.code = result == SUCCESS ? request.wanted.qos().level() : result;
         if (result != SUCCESS) {
             session.node.meters().subscriptionsRefused.increment();
         }
-        if (--request.packet.undecided == 0) {
+        if (--request.packet.undecided == 0 && !session.hasEnded()) {
             readRetained(request.packet);
         }
     }
@@ -389,9 +424,7 @@ final class SubscribeFlow {
         pending.retained = prefetch;
         prefetch.start(() -> {
             pending.isReady = true;
-            if (pending.timeout != null) {
-                pending.timeout.cancel(false);
-            }
+            pending.cancelTimeout();
             answerNext();
         });
     }
@@ -435,6 +468,11 @@ final class SubscribeFlow {
     void close() {
         subscriptions.values().forEach(this::end);
         subscriptions.clear();
+        while (!unanswered.isEmpty()) {
+            PendingSubscribe pending = unanswered.remove();
+            pending.cancelTimeout();
+            session.requests.answered(pending.requests.size() * REQUEST_SIZE);
+        }
     }
 
     private void end(SubscriptionState subscription) {

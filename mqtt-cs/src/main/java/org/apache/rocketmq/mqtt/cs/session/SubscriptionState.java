@@ -36,8 +36,9 @@ final class SubscriptionState {
     /** Whether the route of this node exists. */
     boolean routed;
 
-    /** Whether a SUBACK has granted the filter, on this connection or an earlier one. */
-    boolean granted;
+    /** Why the last attempt of the present step has failed; null if none has. */
+    @Nullable
+    String failure;
 
     /** Whether the gateway has ended the subscription, not the client. */
     boolean withdrawn;
@@ -68,7 +69,6 @@ final class SubscriptionState {
 
     /** The subscription comes from a stored session. */
     void resumed() {
-        granted = true;
         stored = wanted;
     }
 
@@ -104,6 +104,16 @@ final class SubscriptionState {
             share.grant(wanted);
         }
         return isDelivering();
+    }
+
+    /** What an unfinished subscription waits for, for the log. */
+    String obstacle() {
+        String step = isDelivering()
+                ? "the metadata has not stored it"
+                : filter.isShared()
+                        ? "its group is not ready"
+                        : routed ? "RocketMQ has not told its start point" : "the metadata has not added its route";
+        return failure == null ? step : step + ": " + failure;
     }
 
     boolean isDelivering() {

@@ -303,6 +303,14 @@ final class GroupSession extends ChannelDuplexHandler {
     }
 
     private void failed(Throwable fault) {
+        if (!ended && GatewayException.of(fault).category() != Category.REFUSED) { // refused: another gateway has it
+            loop.node()
+                    .meters()
+                    .subscriptionDelayed(
+                            name.session(),
+                            name.filter(),
+                            "the group's session fails, and starts again: " + GatewayException.plainText(fault));
+        }
         end(DisconnectReason.UNAVAILABLE, fault.toString());
     }
 

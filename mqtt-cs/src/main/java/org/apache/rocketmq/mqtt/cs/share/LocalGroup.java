@@ -29,7 +29,7 @@ public final class LocalGroup implements SharedGroup {
     private static final long FIRST_RETRY_MILLIS = 250;
     /**
      * Limits how often two gateways without a connection between them take a group from each other. Shorter than a
-     * SUBSCRIBE waits, so that none is refused when the connection works again.
+     * SUBSCRIBE waits, so that none fails when the connection works again.
      */
     private static final long LAST_RETRY_MILLIS = 2_000;
 

@@ -27,6 +27,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -42,7 +43,10 @@ final class FlowControl5ConformanceTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway =
-            new TestGateway(fakes, ConnectSettings.builder().with(s -> s.maxUnansweredPublishes = MOST_FROM_CLIENT));
+            new TestGateway(fakes, ConnectSettings.builder().with(s -> {
+                s.maxUnansweredPublishes = MOST_FROM_CLIENT;
+                s.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, MOST_FROM_CLIENT);
+            }));
 
     @AfterEach
     void everythingIsGivenBack() {
@@ -271,6 +275,24 @@ final class FlowControl5ConformanceTest {
         assertThat(received(client)).hasSize(messages.length).endsWith("PUBACK " + messages.length + " 0x00");
         assertThat(client.isRead()).isTrue();
         assertThat(fakes.store.appended()).hasSize(messages.length);
+    }
+
+    /** MQTT.js ignores the Receive Maximum. Its PUBREL packets are behind the last message. */
+    @Test
+    void slowsABurstOfQos2WithTheDefaultSettings() {
+        try (TestGateway usual = new TestGateway()) {
+            TestClient client = connected(usual, connect("c"));
+            usual.fakes.appends.shut();
+            byte[][] messages = new byte[500][];
+            Arrays.setAll(messages, i -> publish("a", "m" + i, 2, i + 1));
+            client.send(messages);
+            assertThat(usual.fakes.appends.size()).isEqualTo(128);
+            usual.fakes.appends.open();
+            usual.run();
+            assertThat(received(client)).hasSize(500).endsWith("PUBREC 500 0x00");
+            assertThat(usual.fakes.store.appended()).hasSize(500);
+            assertThat(client.isOpen()).isTrue();
+        }
     }
 
     /** Paho for Python sends all unacknowledged messages at once after a reconnect. */

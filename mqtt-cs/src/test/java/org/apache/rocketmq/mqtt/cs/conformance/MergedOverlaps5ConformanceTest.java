@@ -21,7 +21,7 @@ final class MergedOverlaps5ConformanceTest {
 
     private final TestGateway gateway = new TestGateway(ConnectSettings.builder()
             .with(settings ->
-                    settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, true)));
+                    settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, true, 64)));
 
     @AfterEach
     void everythingIsGivenBack() {

@@ -119,7 +119,7 @@ final class Subscribe5ConformanceTest {
     void usesOnlyCodesOfTheStandard_MQTT5_3_9_3_1_MQTT5_3_9_3_2() {
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a", 1), subscribe(2, "b", 1));
-        fakes.routeAdds.fail(1);
+        fakes.routeAdds.refuse(1);
         fakes.routeAdds.open();
         gateway.run();
         assertThat(received(client)).containsExactlyInAnyOrder("SUBACK 1 [0x01]", "SUBACK 2 [0x80]");

@@ -5,10 +5,13 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRec;
+import static org.apache.rocketmq.mqtt.cs.Bytes.publish;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -61,6 +64,67 @@ final class AckTimeoutsTest {
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
         intervals(1);
         assertThat(client.received()).containsExactly("PUBLISH q1 id=4 a m1");
+    }
+
+    @Test
+    void aSlowClientThatMakesProgressGetsEachMessageOnceAndInOrder() {
+        try (TestGateway wide = new TestGateway(ConnectSettings.builder().with(s -> s.retryAfter = INTERVAL))) {
+            TestClient client = wide.connect("c");
+            client.subscribe("a", 1);
+            List<String> messages =
+                    IntStream.range(0, 100).mapToObj(i -> "m" + i).toList();
+            messages.forEach(payload -> wide.store("a", payload, 1));
+            for (int id = 1; id <= 100; id++) {
+                wide.pass(INTERVAL.minusSeconds(1));
+                client.send(pubAck(id));
+            }
+            assertThat(client.payloads()).isEqualTo(messages);
+            assertThat(wide.count("mqtt_set_aside")).isZero();
+        }
+    }
+
+    @Test
+    void aClientThatContinuesAfterAPauseGetsNoCopies() {
+        TestClient client = subscriber(1);
+        gateway.store("a", "m1", 1);
+        gateway.store("a", "m2", 1);
+        intervals(2);
+        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
+        for (int id = 1; id <= 2; id++) {
+            gateway.pass(INTERVAL.minusSeconds(2));
+            client.send(pubAck(id));
+        }
+        intervals(3);
+        assertThat(client.payloads()).containsExactly("m1", "m2");
+    }
+
+    @Test
+    void aMessageThatTheClientSkipsForEverComesAgainAfterTenIntervals() {
+        TestClient client = subscriber(1);
+        gateway.store("a", "skipped", 1);
+        for (int id = 2; id <= 12; id++) {
+            assertThat(gateway.count("mqtt_set_aside")).isZero();
+            gateway.store("a", "m", 1);
+            client.send(pubAck(id));
+            intervals(1);
+        }
+        client.ignore();
+        intervals(1);
+        assertThat(client.payloads()).containsExactly("skipped");
+    }
+
+    @Test
+    void nothingTimesOutWhileTheGatewayDoesNotReadFromTheClient() {
+        TestClient client = subscriber(1);
+        gateway.store("a", "m1", 1);
+        fakes.appends.shut();
+        IntStream.range(0, 64).forEach(i -> client.send(publish("b", "m")));
+        client.send(pubAck(1));
+        intervals(3);
+        fakes.appends.open();
+        intervals(3);
+        assertThat(client.payloads()).containsExactly("m1");
+        assertThat(gateway.count("mqtt_set_aside")).isZero();
     }
 
     @Test

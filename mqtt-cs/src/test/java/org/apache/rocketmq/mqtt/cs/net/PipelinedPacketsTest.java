@@ -23,8 +23,10 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,6 +172,54 @@ final class PipelinedPacketsTest {
         server.fakes.logins.open();
 
         assertThat(client.receive(13)).isEqualTo("20020000" + "40020001" + "9003000201");
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    /** The gateway does not read while the client sends its last packets, and its next write fails. */
+    @ParameterizedTest
+    @CsvSource({"tcp, true", "tcp, false", "TLSv1.3, true", "TLSv1.3, false"})
+    void keepsTheOrderOfPacketsBeforeAReset(String transport, boolean disconnects) throws Exception {
+        RawClient client = open(transport);
+        client.send(connect("MQTT", 4, 0x04, 0, text("sleeper"), text("status"), text("will")));
+        assertThat(client.receive(4)).isEqualTo("20020000");
+        server.fakes.routeAdds.shut();
+        List<String> messages =
+                new ArrayList<>(IntStream.range(0, 200).mapToObj(i -> "m" + i).toList());
+        client.send(
+                subscribe(1, "a", 0),
+                joined(messages.stream().map(payload -> publish("a", payload)).toArray(byte[][]::new)));
+        await().until(() -> server.fakes.routeAdds.size() == 1);
+        client.send(publish("a", "last"), disconnects ? disconnect() : new byte[0]);
+        awaitLoops();
+        client.reset();
+        server.fakes.routeAdds.open();
+
+        messages.addAll(disconnects ? List.of("last") : List.of("last", "will"));
+        String reason = disconnects ? "disconnect" : "connection_lost";
+        await().until(() -> server.fakes.meters.count("mqtt_disconnects", "reason", reason) == 1);
+        await().untilAsserted(() -> assertThat(stored()).isEqualTo(messages));
+        assertThat(server.fakes.metadata.state(new ClientId("sleeper")).subscriptions())
+                .containsKey(new TopicFilter("a"));
+        server.fakes.metadata.expireAll();
+    }
+
+    @Test
+    void aClientOverTheReceiveMaximumCanGoOnWritingAndReadsTheReason() throws Exception {
+        RawClient client = open("tcp");
+        client.send(Bytes5.connect("flood"));
+        int most = ProtocolOptions.DEFAULT.receiveMaximum();
+        client.send(IntStream.rangeClosed(1, most + 1)
+                .mapToObj(id -> Bytes5.publish("a", "", 2, id))
+                .toArray(byte[][]::new));
+        await().until(() -> server.faults("receive_maximum") == 1);
+        int id = 0;
+        for (int type = client.receiveByte(); type != 0xE0; type = client.receiveByte()) {
+            client.receiveBytes(client.receiveByte());
+            if (id < 100) {
+                client.send(pubRel(++id));
+            }
+        }
+        assertThat(client.receiveBytes(client.receiveByte())[0]).isEqualTo((byte) 0x93);
         assertThat(client.isClosed()).isTrue();
     }
 

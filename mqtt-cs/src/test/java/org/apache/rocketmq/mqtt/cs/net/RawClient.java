@@ -156,6 +156,11 @@ final class RawClient implements Closeable {
         }
     }
 
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
     /** Shuts down the output; with TLS, by close_notify. */
     void shutDownOutput() throws IOException {
         socket.shutdownOutput();

@@ -195,110 +195,85 @@ final class MetadataOutageTest {
     }
 
     @Test
-    void refusesASubscriptionAtOnceIfTheRouteIsRefused() {
+    void aSubscriptionWaitsUntilTheMetadataIsBack() {
         TestClient client = gateway.connect("c");
         breakDown();
-        client.send(subscribe(1, "a", 1));
+        client.send(subscribe(1, "a", 1), subscribe(2, "$share/g/b", 1), publish("a", "own"));
+        timeouts(3);
+        assertThat(client.received()).isEmpty();
 
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
-        heal();
-        client.subscribe("a", 1);
+        metadata.forEach(PortControl::repair);
+        timeouts(1);
+        assertThat(client.received()).containsExactly("SUBACK 1 [1]", "SUBACK 2 [1]", "PUBLISH q0 a own");
+    }
+
+    private void timeouts(int count) {
+        for (int i = 0; i < count; i++) {
+            gateway.pass(PATIENCE);
+        }
     }
 
     @Test
-    void refusesASubscriptionAfterATimeoutAndRemovesItsLateRoute() {
+    void closesIfASubscriptionIsNotFinishedInTimeAndRemovesItsLateRoute() {
         TestClient client = gateway.connect("c");
         fakes.routeAdds.shut();
-        client.send(subscribe(1, "a", 1));
-        gateway.pass(PATIENCE);
+        client.send(subscribe(1, "a", 1), publish("b", "kept"), publish("b", "comes again", 1, 2));
+        timeouts(5);
 
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
-        assertThat(client.isOpen()).isTrue();
+        assertThat(client.received()).isEmpty();
+        assertThat(client.isOpen()).isFalse();
+        assertThat(gateway.count("mqtt_disconnects", "reason", "subscribe_failed"))
+                .isOne();
+        assertThat(fakes.store.appended())
+                .extracting(message -> message.payload().utf8())
+                .containsExactly("kept");
         fakes.routeAdds.open();
         gateway.run();
         assertThat(fakes.routes.count(new TopicFilter("a"))).isZero();
-        assertThat(client.received()).isEmpty();
-        client.subscribe("a", 1);
     }
 
+    /** The client finds its session present, and need not subscribe again. */
     @Test
-    void refusesASubscriptionThatIsNotStoredInTime() {
+    void aPersistentSessionKeepsASubscriptionThatWasNotFinishedInTime() {
         TestClient client = persistent("c");
-        assertThat(client.received()).containsExactly("CONNACK 0");
-        fakes.writes.shut();
+        breakDown();
         client.send(subscribe(1, "a", 1));
-        gateway.pass(PATIENCE);
+        timeouts(5);
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        assertThat(client.isOpen()).isFalse();
+        heal();
 
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
+        TestClient again = persistent("c");
         gateway.store("a", "m", 1);
-        fakes.writes.open();
-        gateway.pass(Duration.ofSeconds(10));
-        assertThat(client.received()).isEmpty();
-        assertThat(fakes.metadata.state(new ClientId("c")).subscriptions()).isEmpty();
+        assertThat(again.received()).containsExactly("CONNACK 0 present", "PUBLISH q1 id=1 a m");
     }
 
     @Test
-    void aClientThatLeavesBeforeItsSubscriptionIsRefusedEndsInOrder() {
+    void aClientThatLeavesBeforeItsSubscriptionIsFinishedEndsInOrder() {
         TestClient client = persistent("c");
         fakes.writes.shut();
         client.send(subscribe(1, "a", 1), disconnect());
-        gateway.pass(PATIENCE);
+        timeouts(5);
 
         assertThat(client.isOpen()).isFalse();
+        assertThat(gateway.count("mqtt_disconnects", "reason", "disconnect")).isOne();
         assertThatCode(client::checkException).doesNotThrowAnyException();
     }
 
     @Test
-    void keepsASubscriptionWhoseChangeIsNotStored() {
+    void deliversWhileTheChangeOfASubscriptionIsNotStored() {
         TestClient client = persistent("c");
         assertThat(client.received()).containsExactly("CONNACK 0");
         client.subscribe("a", 1);
         fakes.writes.shut();
         client.send(subscribe(2, "a", 0));
-        gateway.pass(PATIENCE);
-        assertThat(client.received()).containsExactly("SUBACK 2 [128]");
-        fakes.writes.open();
-        gateway.pass(Duration.ofSeconds(10));
-
-        assertThat(client.received()).isEmpty();
-        assertThat(fakes.metadata.state(new ClientId("c")).subscriptions()).hasSize(1);
-    }
-
-    @Test
-    void keepsASubscriptionOfAResumedSessionWhoseChangeIsNotStored() {
-        TestClient client = persistent("c");
-        client.received();
-        client.subscribe("a", 1);
-        client.drop();
-        TestClient again = persistent("c");
-        assertThat(again.received()).containsExactly("CONNACK 0 present");
-        fakes.writes.shut();
-        again.send(subscribe(2, "a", 2));
-        gateway.pass(PATIENCE);
-        assertThat(again.received()).containsExactly("SUBACK 2 [128]");
+        timeouts(2);
         gateway.store("a", "m", 1);
-
-        assertThat(again.received()).containsExactly("PUBLISH q1 id=1 a m");
-        fakes.writes.open();
-        gateway.pass(Duration.ofSeconds(10));
-        assertThat(fakes.metadata.state(new ClientId("c")).subscriptions()).hasSize(1);
-    }
-
-    @Test
-    void refusesARepeatedSubscribeIfTheFirstHasTimedOut() {
-        TestClient client = persistent("c");
-        assertThat(client.received()).containsExactly("CONNACK 0");
-        fakes.writes.shut();
-        client.send(subscribe(1, "a", 1));
-        gateway.pass(PATIENCE.dividedBy(2));
-        client.send(subscribe(2, "a", 1));
-        gateway.pass(PATIENCE.dividedBy(2));
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
+        assertThat(client.received()).containsExactly("PUBLISH q0 a m");
         fakes.writes.open();
         gateway.run();
 
-        assertThat(client.received()).containsExactly("SUBACK 2 [128]");
-        assertThat(fakes.metadata.state(new ClientId("c")).subscriptions()).isEmpty();
+        assertThat(client.received()).containsExactly("SUBACK 2 [0]");
     }
 
     @Test

@@ -216,7 +216,7 @@ final class SessionEventsTest {
         events.clear();
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a/+", 1));
-        fakes.routeAdds.fail(0);
+        fakes.routeAdds.refuse(0);
         here.run();
         assertThat(changes()).containsExactly(new NotSubscribed(new TopicFilter("a/+")));
         assertThat(here.count("mqtt_discard", "reason", "subscription_failed")).isEqualTo(1);

@@ -13,6 +13,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -185,34 +186,45 @@ final class SubscribeFlowTest {
     }
 
     @Test
-    void refusesAFilterWhoseRouteFails() {
+    void addsARouteAgainThatHasFailed() {
         fakes.routeAdds.shut();
         client.send(frame(0x82, number(1), text("a"), bytes(1), text("b"), bytes(1)));
         fakes.routeAdds.fail(0);
         fakes.routeAdds.open();
-        gateway.run();
-        assertThat(client.received()).containsExactly("SUBACK 1 [128, 1]");
-        client.subscribe("a", 1);
+        gateway.pass(Duration.ofSeconds(1));
+        assertThat(client.received()).containsExactly("SUBACK 1 [1, 1]");
+        assertThat(routesOf("a")).isOne();
     }
 
     @Test
-    void removesTheRouteIfTheStartPointFails() {
+    void asksAgainForAStartPointThatHasFailed() {
         fakes.starts.shut();
         client.send(subscribe(1, "a", 1));
         fakes.starts.fail(0);
-        gateway.run();
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
-        assertThat(routesOf("a")).isZero();
         fakes.starts.open();
+        gateway.pass(Duration.ofSeconds(1));
+        assertThat(client.received()).containsExactly("SUBACK 1 [1]");
+        assertThat(routesOf("a")).isOne();
     }
 
     @Test
-    void removesTheRouteIfTheQueueCannotBeWatched() {
+    void refusesAFilterAndRemovesItsRouteIfTheBrokersRefuseIt() {
+        fakes.starts.shut();
+        client.send(subscribe(1, "a", 1));
+        fakes.starts.refuse(0);
+        gateway.run();
+        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
+        assertThat(routesOf("a")).isZero();
+    }
+
+    @Test
+    void watchesAQueueAgainAfterAnException() {
         fakes.watchesThrow = true;
         client.send(subscribe(1, "a", 1));
         fakes.watchesThrow = false;
-        assertThat(client.received()).containsExactly("SUBACK 1 [128]");
-        assertThat(routesOf("a")).isZero();
+        gateway.pass(Duration.ofSeconds(1));
+        gateway.store("a", "m", 0);
+        assertThat(client.received()).containsExactly("SUBACK 1 [1]", "PUBLISH q0 a m");
     }
 
     @Test

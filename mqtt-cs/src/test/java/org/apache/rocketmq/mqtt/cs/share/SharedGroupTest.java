@@ -226,6 +226,19 @@ final class SharedGroupTest {
     }
 
     @Test
+    void aSlowMemberThatMakesProgressKeepsItsMessages() {
+        one.subscribe(SHARED, 1);
+        store(20, 1);
+        two.subscribe(SHARED, 1);
+        for (int id = 1; id <= 20; id++) {
+            gateway.pass(Duration.ofSeconds(20));
+            acknowledge(one, id, id);
+        }
+        assertThat(one.payloads()).isEqualTo(messages(0, 20));
+        assertThat(two.payloads()).isEmpty();
+    }
+
+    @Test
     void aSilentMemberLosesItsMessagesToAnother() {
         one.subscribe(SHARED, 1);
         store(2, 1);
