@@ -11,12 +11,17 @@ package org.apache.rocketmq.mqtt.cs;
  * @param receiveMaximum messages of QoS 2 that an MQTT 5.0 client may send before it releases the first
  */
 public record ProtocolOptions(
-        AliasOffer aliasOffer, boolean endsEmptyGroups, boolean hidesDenials, boolean mergesOverlaps, int receiveMaximum) {
+        AliasOffer aliasOffer,
+        boolean endsEmptyGroups,
+        boolean hidesDenials,
+        boolean mergesOverlaps,
+        int receiveMaximum) {
 
     /** Most packet ids of QoS 2 that a persistent session stores. */
     public static final int MAX_UNRELEASED = 16_384;
 
-    public static final ProtocolOptions DEFAULT = new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED);
+    public static final ProtocolOptions DEFAULT =
+            new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED);
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
     public enum AliasOffer {

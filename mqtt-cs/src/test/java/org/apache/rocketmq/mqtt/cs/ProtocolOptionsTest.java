@@ -13,7 +13,8 @@ final class ProtocolOptionsTest {
         return new TestGateway(
                 fakes,
                 ConnectSettings.builder()
-                        .with(settings -> settings.protocol = new ProtocolOptions(offer, false, hidesDenials, false, 64)));
+                        .with(settings ->
+                                settings.protocol = new ProtocolOptions(offer, false, hidesDenials, false, 64)));
     }
 
     @ParameterizedTest

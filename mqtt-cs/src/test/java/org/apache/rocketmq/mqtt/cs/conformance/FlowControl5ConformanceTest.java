@@ -45,7 +45,8 @@ final class FlowControl5ConformanceTest {
     private final TestGateway gateway =
             new TestGateway(fakes, ConnectSettings.builder().with(s -> {
                 s.maxUnansweredPublishes = MOST_FROM_CLIENT;
-                s.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, MOST_FROM_CLIENT);
+                s.protocol =
+                        new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, false, false, false, MOST_FROM_CLIENT);
             }));
 
     @AfterEach

@@ -135,7 +135,7 @@ final class SubscribeConformanceTest {
         client.send(frame(0x82, number(2), text("b"), bytes(1)));
         client.send(frame(0x82, number(3), text("c"), bytes(2)));
         client.send(frame(0x82, number(4), text("d"), bytes(2)));
-        gateway.fakes.routeAdds.fail(3);
+        gateway.fakes.routeAdds.refuse(3);
         gateway.fakes.routeAdds.open();
         gateway.run();
         assertThat(client.received())

@@ -112,6 +112,26 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aPublishBeforeAnUnsubscribeStillArrives() {
+        client.subscribe("a", 1);
+        fakes.appends.shut();
+        client.send(publish("a", "own", 1, 2), unsubscribe(3, "a"));
+        open(fakes.appends);
+        assertThat(client.received()).containsExactly("PUBACK 2", "PUBLISH q1 id=1 a own", "UNSUBACK 3");
+    }
+
+    @Test
+    void aPublishBeforeAChangeOfTheSubscriptionArrivesWithTheFormerQos() {
+        client.subscribe("a", 1);
+        fakes.appends.shut();
+        client.send(publish("a", "before", 1, 2), subscribe(3, "a", 0), publish("a", "after", 1, 4));
+        open(fakes.appends);
+        assertThat(client.received())
+                .containsExactly(
+                        "PUBACK 2", "PUBLISH q1 id=1 a before", "SUBACK 3 [0]", "PUBACK 4", "PUBLISH q0 a after");
+    }
+
+    @Test
     void subscribesRunInParallelAndAreAnsweredInOrder() {
         client.send(retain("a", "1"), retain("b", "2"));
         fakes.routeAdds.shut();

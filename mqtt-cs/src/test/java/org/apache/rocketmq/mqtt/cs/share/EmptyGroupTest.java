@@ -25,7 +25,8 @@ final class EmptyGroupTest {
     private final TwoGateways gateways = new TwoGateways(
             fakes,
             fakes.ports(fakes.cluster.join("there")),
-            settings -> settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, true, false, false, 64));
+            settings ->
+                    settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, true, false, false, 64));
     private final TestGateway here = gateways.here;
     private final List<TestClient> clients = new ArrayList<>();
 
