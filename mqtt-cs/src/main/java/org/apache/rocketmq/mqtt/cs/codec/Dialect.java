@@ -9,6 +9,10 @@ public enum Dialect {
     V3_1("MQIsdp", 3, false),
     /** MQTT 3.1.1. */
     V3_1_1("MQTT", 4, true),
+    /** MQTT 3.1 of a bridge: mosquitto sets the highest bit of the protocol level. */
+    V3_1_BRIDGE("MQIsdp", 0x83, false),
+    /** MQTT 3.1.1 of a bridge. */
+    V3_1_1_BRIDGE("MQTT", 0x84, true),
     /** MQTT 5.0: packets have properties, and all acknowledgements have reason codes. */
     V5("MQTT", 5, true);
 
@@ -41,8 +45,8 @@ public enum Dialect {
     /** The version number for people, such as {@code 3.1.1}. */
     public String version() {
         return switch (this) {
-            case V3_1 -> "3.1";
-            case V3_1_1 -> "3.1.1";
+            case V3_1, V3_1_BRIDGE -> "3.1";
+            case V3_1_1, V3_1_1_BRIDGE -> "3.1.1";
             case V5 -> "5.0";
         };
     }
@@ -50,6 +54,14 @@ public enum Dialect {
     /** Whether packets have properties and reason codes, and the gateway says why it closes a connection. */
     public boolean isMqtt5() {
         return this == V5;
+    }
+
+    /**
+     * Whether subscriptions have No Local and Retain As Published, which MQTT 3.x cannot ask for. Without them, messages
+     * come back through a bridge, and retained ones are not retained behind it.
+     */
+    public boolean isBridge() {
+        return this == V3_1_BRIDGE || this == V3_1_1_BRIDGE;
     }
 
     /** Whether SUBACK can contain 0x80, failure. */

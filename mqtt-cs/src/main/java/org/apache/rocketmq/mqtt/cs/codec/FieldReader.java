@@ -47,6 +47,10 @@ final class FieldReader {
         return dialect == Dialect.V5;
     }
 
+    boolean isBridge() {
+        return dialect != null && dialect.isBridge();
+    }
+
     @Nullable
     Fault fault() {
         return fault;

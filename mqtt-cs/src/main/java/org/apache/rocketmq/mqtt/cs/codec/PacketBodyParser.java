@@ -313,10 +313,13 @@ final class PacketBodyParser {
             if (filter == null || in.fault() != null) {
                 return null;
             }
-            requests.add(
-                    in.isMqtt5()
-                            ? subscription(in, filter, options, identifier)
-                            : new Subscription(filter, Qos.of(options)));
+            if (in.isMqtt5()) {
+                requests.add(subscription(in, filter, options, identifier));
+            } else if (in.isBridge() && !filter.isShared()) {
+                requests.add(subscription(in, filter, options | NO_LOCAL | RETAIN_AS_PUBLISHED, identifier));
+            } else {
+                requests.add(new Subscription(filter, Qos.of(options)));
+            }
         } while (in.remaining() > 0);
         return new Packet.Subscribe(packetId, requests, properties.userProperties());
     }

@@ -33,7 +33,15 @@ final class ClientPackets implements MessagePackets {
     /** Null for a client of MQTT 3.x. */
     private final @Nullable PublishEncoder encoder;
 
-    ClientPackets(EventLoopDelivery loop, Channel channel, ClientId client, @Nullable PublishEncoder encoder) {
+    private final boolean bridge;
+
+    ClientPackets(
+            EventLoopDelivery loop,
+            Channel channel,
+            ClientId client,
+            @Nullable PublishEncoder encoder,
+            boolean bridge) {
+        this.bridge = bridge;
         this.loop = loop;
         this.channel = channel;
         this.client = client;
@@ -88,9 +96,11 @@ final class ClientPackets implements MessagePackets {
                         .toList();
     }
 
-    /** [MQTT5-3.3.1-12] [MQTT5-3.3.1-13] */
-    private static boolean keepsRetain(Message message, List<SubscriptionOptions> options) {
-        return message.retain() && options.stream().anyMatch(SubscriptionOptions::retainAsPublished);
+    /** [MQTT5-3.3.1-12] [MQTT5-3.3.1-13]; with MQTT 3.x only for a bridge [MQTT-3.3.1-9]. */
+    private boolean keepsRetain(Message message, List<SubscriptionOptions> options) {
+        return message.retain()
+                && (encoder != null || bridge)
+                && options.stream().anyMatch(SubscriptionOptions::retainAsPublished);
     }
 
     @Override
@@ -121,7 +131,7 @@ final class ClientPackets implements MessagePackets {
 
     @Override
     public Supplier<ByteBuf> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
-        List<SubscriptionOptions> options = encoder == null ? List.of() : source.optionsFor(stored);
+        List<SubscriptionOptions> options = encoder == null && !bridge ? List.of() : source.optionsFor(stored);
         return live(stored.message(), qos, packetId, options, source.subscription.isShared());
     }
 
@@ -139,10 +149,12 @@ final class ClientPackets implements MessagePackets {
     private Supplier<ByteBuf> live(
             Message message, Qos qos, int packetId, List<SubscriptionOptions> options, boolean shared) {
         trace(message, qos, packetId);
+        boolean retain = keepsRetain(message, options);
         if (encoder == null) {
-            return () -> shared ? sharedFrame(message, qos, packetId) : frame(message, qos, packetId, false);
+            return () ->
+                    shared && !retain ? sharedFrame(message, qos, packetId) : frame(message, qos, packetId, retain);
         }
-        Head head = new Head(qos, packetId, false, keepsRetain(message, options), identifiersOf(options));
+        Head head = new Head(qos, packetId, false, retain, identifiersOf(options));
         return () -> encoder.encode(
                 message, head, shared ? loop.frames.tail(message, channel.alloc()) : null, channel.alloc());
     }
@@ -161,12 +173,11 @@ final class ClientPackets implements MessagePackets {
     @Override
     public @Nullable ByteBuf again(Delivery delivery, Message message, List<SubscriptionOptions> options) {
         trace(message, delivery.qos(), delivery.packetId());
-        boolean isRetained = delivery.source() instanceof Delivery.Held;
+        boolean retain = delivery.source() instanceof Delivery.Held || keepsRetain(message, options);
         if (encoder == null) {
-            return PublishFrame.of(message, delivery.qos(), true, isRetained, channel.alloc())
+            return PublishFrame.of(message, delivery.qos(), true, retain, channel.alloc())
                     .give(delivery.packetId());
         }
-        boolean retain = isRetained || keepsRetain(message, options);
         Head head = new Head(delivery.qos(), delivery.packetId(), true, retain, identifiersOf(options));
         return fits(encoder, message, delivery.qos(), head.identifiers())
                 ? encoder.encode(message, head, null, channel.alloc())

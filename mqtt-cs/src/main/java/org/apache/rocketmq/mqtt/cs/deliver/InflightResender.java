@@ -191,9 +191,6 @@ final class InflightResender {
      * retained message: then each copy gets the options of another one [MQTT5-3.3.4-5].
      */
     private List<SubscriptionOptions> optionsFor(Delivery delivery, Message message) {
-        if (!session.packets.areMqtt5()) {
-            return List.of();
-        }
         List<QueueSubscription> sources = session.subscriptions.stream()
                 .filter(subscription -> subscription.isSourceOf(delivery))
                 .toList();

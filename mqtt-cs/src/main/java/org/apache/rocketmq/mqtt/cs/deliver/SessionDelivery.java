@@ -69,13 +69,14 @@ public final class SessionDelivery {
 
     /** For a client of MQTT 3.x. */
     public SessionDelivery(EventLoopDelivery loop, Channel channel, ClientId client, @Nullable SessionWriter writer) {
-        this(loop, channel, client, writer, (PublishEncoder) null, loop.settings.maxInflight());
+        this(loop, channel, client, writer, null, false, loop.settings.maxInflight());
     }
 
     /**
      * @param channel on this event loop
      * @param writer null if the session is not stored
      * @param encoder for a client of MQTT 5.0; null for MQTT 3.x
+     * @param bridge whether the client of MQTT 3.x is a bridge from another server
      * @param receiveMaximum how many messages of QoS 1 and 2 the client accepts before it acknowledges the first
      */
     public SessionDelivery(
@@ -84,13 +85,14 @@ public final class SessionDelivery {
             ClientId client,
             @Nullable SessionWriter writer,
             @Nullable PublishEncoder encoder,
+            boolean bridge,
             int receiveMaximum) {
         this(
                 loop,
                 channel,
                 client,
                 writer,
-                new ClientPackets(loop, channel, client, encoder),
+                new ClientPackets(loop, channel, client, encoder, bridge),
                 Math.min(loop.settings.maxInflight(), receiveMaximum));
     }
 

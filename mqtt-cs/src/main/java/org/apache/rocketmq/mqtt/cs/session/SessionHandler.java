@@ -51,6 +51,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** Receive Maximum of a client that does not send one. */
     private static final int MOST_IN_FLIGHT = 65_535;
 
+    /** A bridge of MQTT 3.x cannot tell its limit. By default, mosquitto drops messages of QoS 2 beyond this one. */
+    private static final int IN_FLIGHT_OF_BRIDGE = 20;
+
     final ConnectedClient client;
     final EventLoopServices loop;
     final NodeServices node;
@@ -131,7 +134,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
                 client.dialect().isMqtt5()
                         ? new PublishEncoder(maxPacketSize, (int) requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0))
                         : null,
-                (int) requested.number(Property.RECEIVE_MAXIMUM, MOST_IN_FLIGHT));
+                client.dialect().isBridge(),
+                (int) requested.number(
+                        Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT));
         inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
         this.publishes = new PublishFlow(this, claim, ownership.permit());
         this.rateLimiter = PublishRateLimiter.of(this);

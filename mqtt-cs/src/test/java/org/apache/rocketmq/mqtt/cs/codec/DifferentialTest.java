@@ -106,6 +106,9 @@ final class DifferentialTest {
 
     private static void compare(byte[] all, Map<String, String> unexplained) {
         Reading ours = Reading.ours(all).untilSecondConnect();
+        if (!ours.packets().isEmpty() && ours.packets().get(0).startsWith("CONNECT bridge ")) {
+            return; // Netty does not know the protocol levels of bridges
+        }
         Reading nettys = Reading.nettys(all).untilSecondConnect();
         int common = Math.min(ours.packets().size(), nettys.packets().size());
         if (ours.packets().size() > common && isWithoutLogin(ours, common)) {

@@ -32,8 +32,17 @@ import org.jspecify.annotations.Nullable;
  */
 record Reading(List<String> packets, @Nullable String refusal) {
 
-    private static final Map<Dialect, String> PROTOCOLS =
-            Map.of(Dialect.V3_1, "MQIsdp 3", Dialect.V3_1_1, "MQTT 4", Dialect.V5, "MQTT 5");
+    private static final Map<Dialect, String> PROTOCOLS = Map.of(
+            Dialect.V3_1,
+            "MQIsdp 3",
+            Dialect.V3_1_1,
+            "MQTT 4",
+            Dialect.V5,
+            "MQTT 5",
+            Dialect.V3_1_BRIDGE,
+            "bridge 3",
+            Dialect.V3_1_1_BRIDGE,
+            "bridge 4");
 
     private static final int LARGEST = 1 << 20;
     private static final int LONGEST_CLIENT_ID = 65_535;
