@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class GroupCallTest {
 
     private static final GroupName GROUP = new GroupName("ünit", new TopicFilter("a/+/#"));
-    private static final Entry ENTRY = new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", 7, 1L << 50, null);
+    private static final Entry ENTRY = new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", -64, 1L << 50, null);
     private static final Message MESSAGE =
             new Message(new TopicName("a/ü"), Payload.ofUtf8("content"), Qos.AT_LEAST_ONCE, true, new ClientId("c"));
     private static final PublishProperties PROPERTIES = new PublishProperties(

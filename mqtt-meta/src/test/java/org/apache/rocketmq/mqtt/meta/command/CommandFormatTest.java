@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -112,6 +113,22 @@ final class CommandFormatTest {
                         new Claim(new ClientId("c"), 9),
                         List.of(new SessionChange.SentAhead(new QueueName("q"), "b", List.of(300L, 305L)))),
                 "0303" + "01630000000000000009" + "01" + "0b" + "0171" + "0162" + "02ac0205");
+    }
+
+    @Test
+    void readsSessionsAndJoinsOfTheReleaseBeforeFeatures() {
+        TopicFilter filter = new TopicFilter("f");
+        SessionState state = SessionState.EMPTY.after(List.of(new SessionChange.Subscribed(
+                filter,
+                Qos.AT_LEAST_ONCE,
+                new QueueName("q"),
+                new StartPoint(Map.of("b", 3L)),
+                new SubscriptionOptions(true, false, 7))));
+        String row = "02" + "01016601" + "01017101016203" + "00" + "00" + "010166010007";
+
+        assertThat(MetaCodec.STATE.decode(HexFormat.of().parseHex(row))).isEqualTo(state);
+        assertThat(HexFormat.of().formatHex(MetaCodec.STATE.encode(state))).isEqualTo(row);
+        assertBytes(new Command.JoinNode("n", 1, "", "x"), "0d02" + "016e" + "0000000000000001" + "00" + "0178");
     }
 
     private static void assertBytes(Command command, String hex) {
