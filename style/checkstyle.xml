@@ -12,9 +12,10 @@
     </module>
     <module name="AvoidStarImport"/>
     <!-- A type named in full inside the code would slip past ImportControl. -->
+    <!-- Gateways and Metadata share their simple names with deprecated types, so some files cannot import them. -->
     <module name="RegexpSinglelineJava">
       <property name="format"
-          value="^(?!\s*(import|package) )[^&quot;]*\b(io\.netty|com\.google|org\.(apache|rocksdb|springframework))\.[a-z]"/>
+          value="^(?!\s*(import|package) )[^&quot;]*\b(?!org\.apache\.rocketmq\.mqtt\.(ds\.Gateways|meta\.(client\.)?Metadata)\b)(io\.netty|com\.google|org\.(apache|rocksdb|springframework))\.[a-z]"/>
       <property name="ignoreComments" value="true"/>
       <property name="message" value="Import this type: a fully qualified name escapes style/import-control.xml."/>
     </module>

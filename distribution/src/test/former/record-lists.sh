@@ -26,7 +26,6 @@ offered() {
 LIBRARIES="$OLD/distribution/target/rocketmq-mqtt/lib/*"
 offered distribution launcher.config.FormerKeysTest "$LIBRARIES" | add distribution keys.txt
 offered distribution launcher.config.FormerValuesTest "$LIBRARIES" | add distribution values.txt
-offered distribution launcher.FormerPluginsTest "$LIBRARIES" | add distribution plugins.txt
 offered distribution launcher.FormerPropertiesTest "$LIBRARIES" | add distribution message-properties.txt
 offered distribution launcher.admin.FormerPagesTest "$LIBRARIES" | add distribution pages.txt
 offered distribution launcher.docs.FormerMetricsTest "$LIBRARIES" | add distribution metrics.txt

@@ -18,6 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /** A gateway, as a process ({@link #main}) or inside another program. It owns all its parts from start to close. */
 public final class Gateway implements Launch.Part {
@@ -44,6 +45,7 @@ public final class Gateway implements Launch.Part {
         context.registerBean(Settings.class, () -> settings);
         context.registerBean(WarmUp.class, () -> warmUp);
         context.register(GatewayBeans.class);
+        context.addBeanFactoryPostProcessor(new FormerBeans());
         allWarnings(settings).forEach(LOG::warn);
         try {
             settings.extension().ifPresent(name -> context.register(extension(name)));
@@ -61,7 +63,7 @@ public final class Gateway implements Launch.Part {
 
     private static Class<?> extension(String name) {
         try {
-            return Class.forName(name);
+            return ClassUtils.forName(name, null);
         } catch (ClassNotFoundException e) {
             throw new ConfigurationException("extension: " + name + " (expected: a class on the class path)");
         }

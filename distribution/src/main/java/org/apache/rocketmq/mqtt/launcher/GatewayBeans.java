@@ -42,6 +42,7 @@ import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
@@ -84,10 +85,11 @@ class GatewayBeans {
         return new ThreadScheduler("mqtt-scheduler");
     }
 
-    /** The MQTT server updates them. */
+    /** The MQTT server updates them. Extensions may take the bean with its deprecated type. */
     @Bean
-    PauseDetector stalls() {
-        return new PauseDetector();
+    @SuppressWarnings("deprecation")
+    Stalls stalls() {
+        return new Stalls();
     }
 
     @Bean(destroyMethod = "close")

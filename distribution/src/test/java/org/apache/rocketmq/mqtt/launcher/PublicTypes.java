@@ -45,13 +45,18 @@ final class PublicTypes {
             add(array.getGenericComponentType());
         } else if (type instanceof Class<?> found) {
             Class<?> plain = found.isArray() ? found.getComponentType() : found;
-            if (plain.getName().startsWith(OURS)
-                    && Modifier.isPublic(plain.getModifiers())
-                    && types.add(plain.getName())) {
+            if (isOffered(plain) && types.add(plain.getName())) {
                 addMembers(plain);
             }
         }
         return this;
+    }
+
+    /** Whether this is a type of the project that plug-ins can name. */
+    static boolean isOffered(Class<?> type) {
+        return type.getName().startsWith(OURS)
+                && Modifier.isPublic(type.getModifiers())
+                && !type.getName().contains(".internal.");
     }
 
     private void addAll(Type... more) {
@@ -59,8 +64,13 @@ final class PublicTypes {
     }
 
     private void addMembers(Class<?> type) {
-        addAll(type.getGenericInterfaces());
+        // Two results of a bean implement Answer. Its other types are the protocol of the metadata, which no bean
+        // shows.
+        Arrays.stream(type.getGenericInterfaces())
+                .filter(parent -> !parent.getTypeName().equals(OURS + "meta.command.Answer"))
+                .forEach(this::add);
         addAll(type.getClasses());
+        members.add(name(type) + (type.isInterface() ? " is an interface" : " is a class"));
         for (Type parent : type.getGenericInterfaces()) {
             members.add(name(type) + " is a " + shown(parent));
         }
@@ -68,15 +78,13 @@ final class PublicTypes {
             members.add(name(type) + shown(constructor.getGenericParameterTypes()));
             addAll(constructor.getGenericParameterTypes());
         }
-        for (Field field : type.getDeclaredFields()) {
-            if (Modifier.isPublic(field.getModifiers())) {
+        for (Field field : type.getFields()) {
+            if (isOffered(field.getDeclaringClass())) {
                 members.add(name(type) + "." + field.getName() + ": " + shown(field.getGenericType()));
             }
         }
-        for (Method method : type.getDeclaredMethods()) {
-            if (Modifier.isPublic(method.getModifiers())
-                    && !method.isSynthetic()
-                    && !OF_EVERY_OBJECT.contains(method.getName())) {
+        for (Method method : type.getMethods()) {
+            if (method.getDeclaringClass().getName().startsWith(OURS) && !OF_EVERY_OBJECT.contains(method.getName())) {
                 addMethod(type, method);
             }
         }
@@ -93,7 +101,7 @@ final class PublicTypes {
         add(method.getGenericReturnType());
     }
 
-    private static String name(Class<?> type) {
+    static String name(Class<?> type) {
         return type.getName().substring(OURS.length());
     }
 

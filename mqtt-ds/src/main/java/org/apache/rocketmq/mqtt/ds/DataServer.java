@@ -14,14 +14,19 @@ import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.NoPeers;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -29,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -59,7 +65,7 @@ public final class DataServer implements AutoCloseable {
     private final StoreSettings settings;
     private final Scheduler scheduler;
     private final RouteTable routes;
-    private final Gateways gateways;
+    private final org.apache.rocketmq.mqtt.ds.Gateways gateways;
     private final Bookmarks bookmarks;
     private final Cluster cluster;
     private final ParentTopics parents;
@@ -81,7 +87,45 @@ public final class DataServer implements AutoCloseable {
      * @param routes must have the filters of all stored sessions before {@link #start}
      * @param bookmarks names with {@code broker/}, {@code feed/} and {@code topic/} are reserved for the data server
      */
-    public record Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained, Gateways gateways) {}
+    public record Metadata(
+            RouteTable routes,
+            Bookmarks bookmarks,
+            RetainedStore retained,
+            org.apache.rocketmq.mqtt.ds.Gateways gateways) {
+
+        /** @deprecated use the constructor with the top-level type {@code Gateways} */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
+        public Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained, Gateways gateways) {
+            this(routes, bookmarks, retained, gateways.present());
+        }
+
+        /** @deprecated use the constructor with the gateways */
+        @Deprecated
+        public Metadata(RouteTable routes, Bookmarks bookmarks, RetainedStore retained) {
+            this(routes, bookmarks, retained, Gateways.of(new SingleNode("alone")));
+        }
+    }
+
+    /** @deprecated use the top-level type of this name */
+    @Deprecated
+    public record Gateways(Nodes nodes, Peers peers, Duties duties) {
+
+        private static Gateways of(SingleNode node) {
+            return new Gateways(node, new NoPeers(), node);
+        }
+
+        public org.apache.rocketmq.mqtt.ds.Gateways present() {
+            return new org.apache.rocketmq.mqtt.ds.Gateways(nodes, peers, duties);
+        }
+    }
+
+    /** @deprecated use the constructor with a tracer */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public DataServer(StoreSettings settings, Metadata metadata, Scheduler scheduler, Stalls stalls, Meters meters) {
+        this(settings, metadata, Scheduler.ofFormer(scheduler), stalls, Tracer.NONE, meters);
+    }
 
     /** @param scheduler needs one thread, which no task blocks; the caller updates {@code pauses} */
     public DataServer(

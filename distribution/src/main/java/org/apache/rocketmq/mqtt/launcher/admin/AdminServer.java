@@ -35,6 +35,7 @@ import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
@@ -187,5 +188,24 @@ public final class AdminServer implements AutoCloseable {
         connections.close().awaitUninterruptibly(); // also frees the buffers of incomplete requests
         loop.shutdownGracefully(0, MOST_MILLIS_TO_CLOSE, TimeUnit.MILLISECONDS).awaitUninterruptibly();
         threads.shutdown();
+    }
+
+    /** @deprecated use {@link AdminSettings} */
+    @Deprecated
+    public record Lock(String token, Optional<TlsFiles> tls) {
+
+        /** Omits the token. */
+        @Override
+        public String toString() {
+            return "Lock[" + tls + "]";
+        }
+    }
+
+    /** @deprecated use {@link #open(AdminSettings, Pages, Meters)} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public static AdminServer open(InetSocketAddress address, Lock lock, Pages pages, Meters meters)
+            throws IOException {
+        return open(new AdminSettings(address, lock.token(), lock.tls()), pages, meters);
     }
 }

@@ -79,4 +79,11 @@ public final class GatewayException extends RuntimeException {
     public boolean isTooLarge() {
         return isTooLarge;
     }
+
+    /** @deprecated use {@link #isRemoteRefusal} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean isAnswer() {
+        return isRemoteRefusal();
+    }
 }

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  * <p>One thread calls {@link #tick} every {@value #TICK_MILLIS} ms; a late tick reveals a pause. The other methods are
  * safe for any thread. There is one detector for each process.
  */
-public final class PauseDetector {
+@SuppressWarnings("deprecation")
+public sealed class PauseDetector permits Stalls {
 
     public static final long TICK_MILLIS = 100;
 

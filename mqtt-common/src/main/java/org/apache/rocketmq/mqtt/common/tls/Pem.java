@@ -66,6 +66,12 @@ public final class Pem {
         return certificates;
     }
 
+    /** @deprecated use {@link #certificates(FileSnapshot, Path)} */
+    @Deprecated
+    public static List<X509Certificate> certificates(FileContents contents, Path file) {
+        return certificates(contents.snapshot(), file);
+    }
+
     public static PrivateKey key(Path file) {
         return key(new FileSnapshot(List.of(file)), file);
     }
@@ -77,6 +83,12 @@ public final class Pem {
             throw invalid(file, "not the key of its certificate, " + certificate.getSubjectX500Principal(), null);
         }
         return key;
+    }
+
+    /** @deprecated use {@link #key(FileSnapshot, Path, X509Certificate)} */
+    @Deprecated
+    public static PrivateKey key(FileContents contents, Path file, X509Certificate certificate) {
+        return key(contents.snapshot(), file, certificate);
     }
 
     private static PrivateKey key(FileSnapshot contents, Path file) {
@@ -194,5 +206,12 @@ public final class Pem {
 
     private static GatewayException invalid(Path file, String what, @Nullable Exception cause) {
         return new GatewayException(Category.FATAL, file + ": " + what, cause);
+    }
+
+    /** @deprecated use {@link #isKeyOf} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public static boolean belong(PrivateKey key, X509Certificate certificate) {
+        return isKeyOf(key, certificate);
     }
 }

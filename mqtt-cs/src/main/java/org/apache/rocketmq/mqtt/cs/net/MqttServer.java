@@ -59,6 +59,7 @@ public final class MqttServer implements AutoCloseable {
     private final ConnectSettings settings;
     private final Ports ports;
     private final NodeServices node;
+    private volatile boolean draining;
     private final ChannelGroup connections = new DefaultChannelGroup("mqtt", GlobalEventExecutor.INSTANCE);
     private final IdentityHashMap<EventExecutor, EventLoopServices> loops = new IdentityHashMap<>();
     /** The listening sockets by listener name, in the order of the settings. */
@@ -179,6 +180,7 @@ public final class MqttServer implements AutoCloseable {
      */
     @Override
     public void close() {
+        draining = true;
         Resources current = resources;
         if (current == null || current.workers.isShuttingDown()) {
             return;
@@ -238,5 +240,17 @@ public final class MqttServer implements AutoCloseable {
 
     private static long remaining(long deadline) {
         return Math.max(0, deadline - System.nanoTime());
+    }
+
+    /** @deprecated use {@link #close}; this method only changes the result of {@link #isDraining} */
+    @Deprecated
+    public void beginDrain() {
+        draining = true;
+    }
+
+    /** @deprecated use the page {@code /ready} */
+    @Deprecated
+    public boolean isDraining() {
+        return draining;
     }
 }
