@@ -29,6 +29,11 @@ offered distribution launcher.config.FormerValuesTest "$LIBRARIES" | add distrib
 offered distribution launcher.FormerPropertiesTest "$LIBRARIES" | add distribution message-properties.txt
 offered distribution launcher.admin.FormerPagesTest "$LIBRARIES" | add distribution pages.txt
 offered distribution launcher.docs.FormerMetricsTest "$LIBRARIES" | add distribution metrics.txt
+if [ -d "$OLD/mqtt-api" ]; then
+    offered mqtt-api api.resource.FormerApiTest "$LIBRARIES" | add mqtt-api api.txt
+    offered mqtt-api api.ctl.FormerCommandsTest "$LIBRARIES" | add mqtt-api mqttctl.txt
+    offered mqtt-ds ds.event.FormerEventsTest "$LIBRARIES" | add mqtt-ds events.txt
+fi
 offered mqtt-example example.FormerArgumentsTest "$OLD/distribution/target/rocketmq-mqtt/lib-example/*" | add mqtt-example arguments.txt
 sh "$NEW/distribution/src/test/former/commands.sh" "$OLD" | add distribution commands.txt
 sed -n 's/^    .*mqtt-bench\/\([a-z]*\.sh\)/\1/p' "$OLD"/README.md "$OLD"/docs/*.md | sed 's/  *(.*//' | add mqtt-bench commands.txt

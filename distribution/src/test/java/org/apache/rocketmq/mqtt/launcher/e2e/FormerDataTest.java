@@ -1,25 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import static org.apache.rocketmq.mqtt.launcher.e2e.FormerMqtt5Writer.SHOWN;
+import static org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.properties;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.file.FormerFolder;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.auth.ScramClient;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.Packet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens metadata and messages that an earlier build stored, and delivers all waiting messages. The earlier gateway was
- * killed while clients were connected. {@link FormerDataWriter} created the data.
+ * killed while clients were connected. {@link FormerDataWriter} and {@link FormerMqtt5Writer} created the data.
  */
 final class FormerDataTest {
 
@@ -28,9 +35,27 @@ final class FormerDataTest {
 
     private int port;
 
-    @ParameterizedTest
-    @ValueSource(strings = "/former/data-of-a5cdf23.zip")
-    void opensAllFormerData(String resource, @TempDir Path home) throws IOException {
+    @Test
+    void opensAllDataOfA5cdf23(@TempDir Path home) throws Exception {
+        open("/former/data-of-a5cdf23.zip", home, gateway -> {});
+    }
+
+    @Test
+    void opensAllDataOfD44a9946(@TempDir Path home) throws Exception {
+        open("/former/data-of-d44a9946.zip", home, gateway -> {
+            resumesSessionsOfMqtt5();
+            deliversTheBacklogOfAGroup();
+            acceptsAScramUser();
+            appliesBansAndTokens(gateway, home);
+        });
+    }
+
+    private interface Checks {
+        void run(Gateway gateway) throws Exception;
+    }
+
+    /** Checks what the data of all builds has, and then the rest. */
+    private void open(String resource, Path home, Checks rest) throws Exception {
         FormerFolder.unpack(resource, home);
         try (EmbeddedProcess rocketMq = new EmbeddedProcess(home.resolve("rocketmq"))) {
             rocketMq.start();
@@ -46,6 +71,7 @@ final class FormerDataTest {
                 deliversWaitingMessages();
                 deliversRetainedMessages();
                 appliesUsersAndRules();
+                rest.run(gateway);
             }
         }
     }
@@ -129,6 +155,89 @@ final class FormerDataTest {
             assertThat(guest.subscribe("open/guest-1/x", 1)).isEqualTo("SUBACK 1");
             assertThat(guest.subscribe("open/guest-2/x", 1)).isEqualTo("SUBACK -128");
         }
+    }
+
+    private void resumesSessionsOfMqtt5() throws IOException {
+        try (PacketClient watcher = resumed5("watcher-5");
+                PacketClient session = resumed5("five")) {
+            assertThat(watcher.receive().text()).isEqualTo("PUBLISH qos=1 gone-5/lamp " + SHOWN + " gone");
+
+            List<String> received = session.receiveUntil(text -> text.endsWith(" 4"));
+            if (!received.remove("PUBREL")) {
+                assertThat(session.receiveUntil("PUBREL"::equals)).containsExactly("PUBREL");
+            }
+            assertThat(received)
+                    .containsExactly(
+                            "PUBLISH qos=1 again five/x " + SHOWN + " 2",
+                            "PUBLISH qos=2 again five/x " + SHOWN + " 3",
+                            "PUBLISH qos=1 retained five/x " + SHOWN + " 4");
+
+            FormerMqtt5Writer.publish(session, 1, false, "five/x", properties(), "not for its publisher");
+            FormerMqtt5Writer.publish(watcher, 1, false, "five/x", properties(), "5");
+            assertThat(session.receive().text()).isEqualTo("PUBLISH qos=1 five/x subscription=7 5");
+
+            assertThat(FormerMqtt5Writer.subscribe(watcher, "five/#", 1)).isEqualTo("SUBACK 1");
+            assertThat(watcher.receive().text()).isEqualTo("PUBLISH qos=1 retained five/x " + SHOWN + " 4");
+        }
+    }
+
+    /** A member with a new client ID gets all jobs that were not acknowledged. */
+    private void deliversTheBacklogOfAGroup() throws IOException {
+        try (PacketClient worker = new PacketClient(port)) {
+            worker.resume5("worker-2", DEVICE, SECRET);
+            assertThat(FormerMqtt5Writer.subscribe(worker, "$share/workers/jobs/#", 1))
+                    .isEqualTo("SUBACK 1");
+            assertThat(worker.receiveUntil(text -> text.endsWith(" 4")))
+                    .containsExactly(
+                            "PUBLISH qos=1 jobs/x subscription=7 2",
+                            "PUBLISH qos=1 jobs/x " + SHOWN + " 3",
+                            "PUBLISH qos=1 jobs/x subscription=7 4");
+        }
+    }
+
+    private void acceptsAScramUser() throws IOException {
+        ScramClient scram = new ScramClient("alice", "wonderland");
+        try (PacketClient client = new PacketClient(port)) {
+            String challenge = client.connect5(0x02, scram(scram.first()), Bytes.text("alice-1"));
+            assertThat(challenge).startsWith("AUTH data=");
+            client.send(Bytes.frame(
+                    0xF0, Bytes.bytes(0x18), scram(scram.last(challenge.replaceAll("^AUTH data=| method=.*", "")))));
+            assertThat(client.receive().text()).isEqualTo("CONNACK 0");
+        }
+    }
+
+    private static byte[] scram(String data) {
+        return properties(Bytes.bytes(0x15), Bytes.text("SCRAM-SHA-256"), Bytes.bytes(0x16), Bytes.text(data));
+    }
+
+    private void appliesBansAndTokens(Gateway gateway, Path home) throws IOException, InterruptedException {
+        try (PacketClient client = new PacketClient(port)) {
+            assertThat(client.begin("outlaw", DEVICE, SECRET)).isEqualTo("CONNACK 5");
+        }
+        String viewer = Files.readString(home.resolve("viewer-token")).strip();
+        HttpResponse<String> bans = get(gateway, "/bans", viewer);
+        assertThat(bans.statusCode()).isEqualTo(200);
+        assertThat(bans.body()).contains("outlaw", "mallory", "192.0.2.1", "2099-01-01T00:00:00Z");
+        assertThat(get(gateway, "/tokens", viewer).statusCode())
+                .as("only for admins")
+                .isEqualTo(403);
+    }
+
+    private static HttpResponse<String> get(Gateway gateway, String path, String token)
+            throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + gateway.adminAddress().getPort() + "/api/v1" + path);
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(uri)
+                                .header("Authorization", "Bearer " + token)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+    }
+
+    private PacketClient resumed5(String clientId) throws IOException {
+        PacketClient client = new PacketClient(port);
+        assertThat(client.resume5(clientId, DEVICE, SECRET)).as(clientId).isEqualTo("CONNACK session present 0");
+        return client;
     }
 
     private PacketClient resumed(String clientId) throws IOException {

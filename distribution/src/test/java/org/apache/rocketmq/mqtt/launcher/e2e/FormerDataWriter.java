@@ -22,7 +22,7 @@ final class FormerDataWriter {
         this.port = port;
     }
 
-    /** @param args the port of the gateway */
+    /** @param args the port of the gateway, and {@code mqtt5} if it supports that */
     public static void main(String[] args) throws IOException, InterruptedException {
         FormerDataWriter writer = new FormerDataWriter(Integer.parseInt(args[0]));
         PacketClient publisher = new PacketClient(writer.port);
@@ -38,6 +38,9 @@ final class FormerDataWriter {
         publisher.retain("\u00e9/kept", "in the default topic");
         PacketClient lamp = new PacketClient(writer.port);
         expect("CONNACK 0", lamp.beginWithWill("lamp", "device", "secret", "gone/lamp", "the lamp is gone"));
+        if (List.of(args).contains("mqtt5")) {
+            new FormerMqtt5Writer(writer.port).write();
+        }
         System.out.println("stored");
         Thread.currentThread().join();
     }
@@ -84,7 +87,7 @@ final class FormerDataWriter {
         }
     }
 
-    private static void expect(String expected, String actual) {
+    static void expect(String expected, String actual) {
         if (!actual.equals(expected)) {
             throw new IllegalStateException(actual + " (expected: " + expected + ")");
         }

@@ -11,10 +11,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 
-/** An MQTT 3.1.1 client that reads one packet at a time, and only acknowledges when the test says so. For one thread. */
+/** An MQTT client that reads one packet at a time, and only acknowledges when the test says so. For one thread. */
 final class PacketClient implements Closeable {
 
     private static final int PATIENCE_MILLIS = 60_000;
@@ -25,10 +28,12 @@ final class PacketClient implements Closeable {
     private static final int PUBLISH = 3;
     private static final int PUBREC = 5;
     private static final int PUBREL = 6;
+    private static final int AUTH = 15;
 
     private final Socket socket;
     private final OutputStream out;
     private final DataInputStream in;
+    private boolean isMqtt5;
 
     /**
      * A packet from the server.
@@ -73,6 +78,31 @@ final class PacketClient implements Closeable {
         return receive().text;
     }
 
+    /** Connects with MQTT 5.0. Returns the text of the answer, a CONNACK or an AUTH. */
+    String connect5(int flags, byte[] properties, byte[]... payload) throws IOException {
+        isMqtt5 = true;
+        send(Bytes.connect("MQTT", 5, flags, 0, properties, Bytes.joined(payload)));
+        return receive().text;
+    }
+
+    /** Connects with MQTT 5.0 and a session that does not expire. */
+    String resume5(String clientId, String user, String password) throws IOException {
+        return connect5(
+                USER_AND_PASSWORD,
+                properties(Bytes.bytes(0x11, 0xFF, 0xFF, 0xFF, 0xFF)),
+                Bytes.text(clientId),
+                Bytes.text(user),
+                Bytes.text(password));
+    }
+
+    /** The properties of a packet of MQTT 5.0, with their length. */
+    static byte[] properties(byte[]... parts) {
+        byte[] all = Bytes.joined(parts);
+        byte[] length =
+                all.length < 0x80 ? Bytes.bytes(all.length) : Bytes.bytes(0x80 | (all.length & 0x7F), all.length >> 7);
+        return Bytes.joined(length, all);
+    }
+
     void send(byte[] packet) throws IOException {
         out.write(packet);
         out.flush();
@@ -81,28 +111,64 @@ final class PacketClient implements Closeable {
     /** Returns the next packet. */
     Packet receive() throws IOException {
         int first = in.readUnsignedByte();
-        int length = 0;
-        int shift = 0;
-        int digit;
-        do {
-            digit = in.readUnsignedByte();
-            length |= (digit & 0x7F) << shift;
-            shift += 7;
-        } while (digit >= 0x80);
+        int length = readVariable(in);
         byte[] body = new byte[length];
         in.readFully(body);
         int type = first >> 4;
+        if (type == AUTH) {
+            return new Packet(
+                    AUTH,
+                    0,
+                    0,
+                    "AUTH" + readProperties(new DataInputStream(new ByteArrayInputStream(body, 1, length - 1))));
+        }
         return type == PUBLISH ? publish(first, body) : other(type, body);
     }
 
-    private static Packet publish(int first, byte[] body) throws IOException {
+    private Packet publish(int first, byte[] body) throws IOException {
         DataInputStream fields = new DataInputStream(new ByteArrayInputStream(body));
         int qos = (first >> 1) & 3;
         String topic = fields.readUTF();
         int id = qos == 0 ? 0 : fields.readUnsignedShort();
+        String properties = isMqtt5 ? readProperties(fields) : "";
         String payload = new String(fields.readAllBytes(), StandardCharsets.UTF_8);
         String flags = ((first & 8) == 0 ? "" : "again ") + ((first & 1) == 0 ? "" : "retained ");
-        return new Packet(PUBLISH, qos, id, "PUBLISH qos=" + qos + " " + flags + topic + " " + payload);
+        return new Packet(PUBLISH, qos, id, "PUBLISH qos=" + qos + " " + flags + topic + properties + " " + payload);
+    }
+
+    /** Shows the properties of a PUBLISH or AUTH, sorted by name, and user properties in their order. */
+    private static String readProperties(DataInputStream fields) throws IOException {
+        int length = readVariable(fields);
+        DataInputStream all = new DataInputStream(new ByteArrayInputStream(fields.readNBytes(length)));
+        Map<String, String> shown = new TreeMap<>();
+        while (all.available() > 0) {
+            int id = all.readUnsignedByte();
+            switch (id) {
+                case 0x01 -> shown.put("format", "" + all.readUnsignedByte());
+                case 0x02 -> shown.put("expires", "" + (all.readInt() != 0)); // the number depends on the time
+                case 0x03 -> shown.put("type", all.readUTF());
+                case 0x08 -> shown.put("response", all.readUTF());
+                case 0x09 -> shown.put("correlation", all.readUTF());
+                case 0x0B -> shown.put("subscription", "" + readVariable(all));
+                case 0x15 -> shown.put("method", all.readUTF());
+                case 0x16 -> shown.put("data", all.readUTF());
+                case 0x26 -> shown.merge("user", all.readUTF() + ":" + all.readUTF(), (one, next) -> one + "," + next);
+                default -> throw new IOException("property " + id + " (expected: one of PUBLISH or AUTH)");
+            }
+        }
+        return shown.entrySet().stream().map(property -> " " + property).collect(Collectors.joining());
+    }
+
+    private static int readVariable(DataInputStream from) throws IOException {
+        int value = 0;
+        int shift = 0;
+        int digit;
+        do {
+            digit = from.readUnsignedByte();
+            value |= (digit & 0x7F) << shift;
+            shift += 7;
+        } while (digit >= 0x80);
+        return value;
     }
 
     /** All other packets begin with a packet id or, for CONNACK, two bytes. */
@@ -115,7 +181,7 @@ final class PacketClient implements Closeable {
             case PUBREC -> "PUBREC";
             case PUBREL -> "PUBREL";
             case 7 -> "PUBCOMP";
-            case 9 -> "SUBACK " + body[2];
+            case 9 -> "SUBACK " + body[body.length - 1];
             default -> "packet of type " + type;
         };
         return new Packet(type, 0, (first << 8) | second, text);
@@ -162,6 +228,12 @@ final class PacketClient implements Closeable {
     void retain(String topic, String payload) throws IOException {
         send(Bytes.frame(0x35, Bytes.text(topic), Bytes.number(1), Bytes.utf8(payload)));
         receiveUntil("PUBCOMP"::equals);
+    }
+
+    /** Sends DISCONNECT, and waits until the server has closed the connection. */
+    void leave() throws IOException {
+        send(Bytes.disconnect());
+        in.transferTo(OutputStream.nullOutputStream());
     }
 
     /** Closes the connection without DISCONNECT. */

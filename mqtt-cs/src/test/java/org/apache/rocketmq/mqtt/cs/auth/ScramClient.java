@@ -12,7 +12,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** The client's side of SCRAM-SHA-256, calculated without the classes of the gateway (RFC 5802 section 3). */
-final class ScramClient {
+public final class ScramClient {
 
     private static final Pattern CHALLENGE = Pattern.compile("r=([^,]+),s=([^,]+),i=(\\d+)");
 
@@ -31,16 +31,16 @@ final class ScramClient {
         this.password = password;
     }
 
-    ScramClient(String user, String password) {
+    public ScramClient(String user, String password) {
         this("n,,", "n=" + user.replace("=", "=3D").replace(",", "=2C") + ",r=fyko+d2lbbFgONRv9qkxdawL", password);
     }
 
-    String first() {
+    public String first() {
         return header + bare;
     }
 
     /** Answers the challenge of the server. */
-    String last(String challenge) {
+    public String last(String challenge) {
         return last(challenge, "c=" + base64(utf8(header)) + ",r=" + attribute(challenge, 1));
     }
 
