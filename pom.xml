@@ -70,6 +70,8 @@
     <jmh.version>1.37</jmh.version>
     <hivemq-mqtt-client.version>1.4.0</hivemq-mqtt-client.version>
     <paho.version>1.2.5</paho.version>
+    <spring-integration.version>7.0.7</spring-integration.version><!-- asks for spring.version -->
+    <tahu.version>1.0.19</tahu.version>
     <junit.version>6.1.3</junit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <assertj.version>3.27.7</assertj.version>

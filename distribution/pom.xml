@@ -76,6 +76,16 @@
           <name>!quick</name>
         </property>
       </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <!-- Only tests have it in this module. Tahu does not run with the older one of the embedded RocketMQ. -->
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java</artifactId>
+            <version>3.25.5</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
       <dependencies>
         <dependency>
           <groupId>${project.groupId}</groupId>
@@ -113,6 +123,53 @@
         <dependency>
           <groupId>org.eclipse.paho</groupId>
           <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.eclipse.paho</groupId>
+          <artifactId>org.eclipse.paho.mqttv5.client</artifactId>
+          <version>${paho.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.integration</groupId>
+          <artifactId>spring-integration-mqtt</artifactId>
+          <version>${spring-integration.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- Sparkplug. Without its libraries, which would replace some that are shipped. -->
+          <groupId>org.eclipse.tahu</groupId>
+          <artifactId>tahu-core</artifactId>
+          <version>${tahu.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.eclipse.tahu</groupId>
+          <artifactId>tahu-edge</artifactId>
+          <version>${tahu.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.eclipse.tahu</groupId>
+          <artifactId>tahu-host</artifactId>
+          <version>${tahu.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <!-- For Tahu, in the version of the jackson-core that RocketMQ brings -->
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <version>2.18.1</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -89,6 +89,7 @@
     <allow pkg="com.google.gson"/>
     <allow pkg="com.hivemq.client"/>
     <allow pkg="org.eclipse.paho"/>
+    <allow pkg="org.eclipse.tahu"/>
 
     <!-- The examples for containers are read as they are meant. -->
     <subpackage name="config">

@@ -60,6 +60,12 @@ public final class GatewayUnderTest implements AutoCloseable {
         return gateway.mqttAddress(listener);
     }
 
+    /** The address as Paho takes it. */
+    String url() {
+        return "tcp://" + address().getAddress().getHostAddress() + ":"
+                + address().getPort();
+    }
+
     String nameServer() {
         return nameServer;
     }
@@ -87,11 +93,7 @@ public final class GatewayUnderTest implements AutoCloseable {
 
     /** A connected Paho client. */
     MqttClient paho() throws MqttException {
-        MqttClient client = new MqttClient(
-                "tcp://" + address().getAddress().getHostAddress() + ":"
-                        + address().getPort(),
-                "paho-" + UUID.randomUUID(),
-                new MemoryPersistence());
+        MqttClient client = new MqttClient(url(), "paho-" + UUID.randomUUID(), new MemoryPersistence());
         MqttConnectOptions options = new MqttConnectOptions();
         options.setCleanSession(true);
         options.setConnectionTimeout(PATIENCE_SECONDS);
