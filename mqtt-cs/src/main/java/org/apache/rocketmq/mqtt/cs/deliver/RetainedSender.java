@@ -188,6 +188,10 @@ public final class RetainedSender extends MessageSource {
                 });
     }
 
+    boolean hasPage() {
+        return !withPage.isEmpty();
+    }
+
     /** Ends all queries of a subscription. */
     void stop(QueueSubscription subscription) {
         Stream.concat(withPage.stream(), withoutPage.stream())

@@ -271,9 +271,14 @@ public final class SessionDelivery {
         }
     }
 
+    /** Whether retained messages are read and not sent yet. */
+    public boolean hasRetainedToSend() {
+        return retained != null && retained.hasPage();
+    }
+
     private boolean isOver(KnownMessagesWait wait) {
-        return !closed
-                && (windowRoom() == 0 || !channel.isWritable() || (!output.isWaiting() && wait.isReached(ordered)));
+        boolean isSent = !output.isWaiting() && !hasRetainedToSend() && wait.isReached(ordered);
+        return !closed && (isSent || windowRoom() == 0 || !channel.isWritable());
     }
 
     private void endWaits() {

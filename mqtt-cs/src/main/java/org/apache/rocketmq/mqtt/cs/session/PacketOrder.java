@@ -36,6 +36,8 @@ final class PacketOrder {
     private int unsubscribing;
     /** Whether the client has published since its last SUBSCRIBE. */
     private boolean published;
+    /** Whether the next PUBLISH must wait until the last one is stored. */
+    private boolean lastIsAlone;
 
     private boolean proceeding;
     private boolean stopped;
@@ -104,8 +106,9 @@ final class PacketOrder {
 
     private void start(Object input) {
         known = KnownMessages.NOT_AWAITED;
-        if (input instanceof Packet.Publish) {
+        if (input instanceof Packet.Publish publish) {
             published = true;
+            lastIsAlone = session.publishes.isStoredAlone(publish);
         } else if (input instanceof Packet.Subscribe) {
             published = false;
         } else if (input instanceof Packet.Unsubscribe) {
@@ -137,6 +140,15 @@ final class PacketOrder {
         }
         if (input instanceof Packet.Ack ack && ack.type() == PacketType.PUBREL) {
             return !isStoring || !session.publishes.awaitsPubRec(ack.packetId());
+        }
+        if (input instanceof Packet.Publish publish
+                && isStoring
+                && (lastIsAlone || session.publishes.isStoredAlone(publish))) {
+            return false;
+        }
+        if (input instanceof DisconnectReason && session.writer != null && session.delivery.hasRetainedToSend()) {
+            // only a message that was sent is kept for the next connection
+            return !isSubscribing && unsubscribing == 0 && areKnownMessagesSent();
         }
         return !isSubscribing && unsubscribing == 0 && !(input instanceof Fault && isStoring);
     }

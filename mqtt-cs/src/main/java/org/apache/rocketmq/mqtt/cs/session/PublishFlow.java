@@ -88,6 +88,13 @@ final class PublishFlow {
         return storing > 0;
     }
 
+    /** Whether no other message of the client may be on its way to the store beside this one: see {@link PublishStore}. */
+    boolean isStoredAlone(Publish publish) {
+        return publish.retain()
+                && publish.qos() == Qos.EXACTLY_ONCE
+                && earlierUnreleased.containsKey(publish.packetId());
+    }
+
     boolean awaitsPubRec(int packetId) {
         return pubRecs.contains(packetId);
     }

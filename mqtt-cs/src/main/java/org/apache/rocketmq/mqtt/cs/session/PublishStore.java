@@ -98,13 +98,32 @@ final class PublishStore {
             stored = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message)) // the usual case
                     ? append(message, origin, once, history)
                     : appendInOrder(message, CompletableFuture.completedStage(message), origin, once, history);
-        } else if (once == null || once.getAsBoolean()) {
-            stored = appendInOrder(message, retain(message, origin), origin, once, history);
+        } else if (once != null && once.mayBeStored && origin instanceof Origin.Published) {
+            stored = retainUnlessStored(message, origin, once);
         } else {
-            stored = CompletableFuture.failedStage(
-                    new GatewayException(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended"));
+            stored = retainAndAppend(message, origin, once, history);
         }
         return once == null ? stored : stored.whenComplete((done, fault) -> once.finished());
+    }
+
+    /**
+     * A repeated message of QoS 2 that is stored was retained before, and must not replace a later one. Without a permit
+     * the store only searches. It then withdraws the client's other messages too, so none may be on its way.
+     */
+    private CompletionStage<Void> retainUnlessStored(Message message, Origin origin, StoreAttempt once) {
+        return PortCall.invoke(() -> store.appendOnce(message, once.key, true, () -> false))
+                .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.UNWANTED
+                        ? retainAndAppend(message, origin, once, null)
+                        : CompletableFuture.failedStage(fault));
+    }
+
+    private CompletionStage<Void> retainAndAppend(
+            Message message, Origin origin, @Nullable StoreAttempt once, @Nullable PublishHistory history) {
+        if (once == null || once.getAsBoolean()) {
+            return appendInOrder(message, retain(message, origin), origin, once, history);
+        }
+        return CompletableFuture.failedStage(
+                new GatewayException(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended"));
     }
 
     /** Returns the message to store, with its revision. */

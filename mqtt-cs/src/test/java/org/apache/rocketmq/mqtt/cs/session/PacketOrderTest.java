@@ -36,6 +36,7 @@ final class PacketOrderTest {
     private static final int PERSISTENT = 0x00;
     private static final int CLEAN = 0x02;
     private static final int WILL = 0x04;
+    private static final int DUP = 0x08;
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
@@ -181,6 +182,62 @@ final class PacketOrderTest {
         gateway.open().send(device(PERSISTENT), publish("status", "online"));
         assertThat(stored()).containsExactly("will", "online");
         assertThat(fakes.lookedFor).hasValue(0);
+    }
+
+    @Test
+    void aRepeatedMessageOfQos2DoesNotReplaceALaterRetainedOne() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.send(retainOnce(0, 7, "old"));
+        device.drop();
+        client.send(retain("a", "new"));
+
+        TestClient again = gateway.open();
+        again.send(device(PERSISTENT), retainOnce(DUP, 7, "old"));
+
+        assertThat(again.received()).containsExactly("CONNACK 0 present", "PUBREC 7");
+        assertThat(stored()).containsExactly("old", "new");
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a new");
+    }
+
+    @Test
+    void aRepeatedMessageOfQos2ThatWasNotStoredIsRetainedBeforeTheNext() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.puts.breakDown();
+        device.send(retainOnce(0, 7, "old"));
+        device.drop();
+        fakes.puts.repair();
+        fakes.appends.shut();
+
+        gateway.open().send(device(PERSISTENT), retainOnce(DUP, 7, "old"), retain("a", "new"));
+        open(fakes.appends);
+
+        assertThat(stored()).containsExactly("old", "new");
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a new");
+    }
+
+    private static byte[] retainOnce(int flags, int packetId, String payload) {
+        return frame(0x35 | flags, text("a"), new byte[] {0, (byte) packetId}, utf8(payload));
+    }
+
+    @Test
+    void retainedMessagesOfASubscribeBeforeDisconnectComeOnTheNextConnection() {
+        client.send(retainOnce(0, 7, "kept"));
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.send(subscribe(1, "a", 2), subscribe(2, "b", 2));
+        device.ignore();
+        fakes.writes.shut();
+        gateway.store("b", "m", 2); // nothing is sent until this is recorded
+        device.send(subscribe(3, "a", 2), frame(0xE0));
+        open(fakes.writes);
+
+        TestClient again = gateway.open();
+        again.send(device(PERSISTENT));
+
+        assertThat(again.received())
+                .filteredOn(packet -> packet.endsWith("a kept"))
+                .hasSize(2);
     }
 
     @Test
