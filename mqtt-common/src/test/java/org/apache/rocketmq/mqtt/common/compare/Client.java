@@ -38,6 +38,7 @@ final class Client {
     private boolean usesAliases;
     private boolean connected;
     private boolean missedPackets;
+    private boolean leaving;
 
     Client(String name, Namespace names, Messages messages, Corrections corrections) {
         this.name = name;
@@ -74,7 +75,11 @@ final class Client {
     }
 
     void published(Message message) {
-        inbox.published(message, filters.values());
+        inbox.published(message, filters.values(), connected && (leaving || !isReading()));
+    }
+
+    void begin(Step step) {
+        leaving = step.endsConnection();
     }
 
     /** Prepares the takeover of the open connection. */
@@ -92,6 +97,7 @@ final class Client {
             unreleased.clear();
             inbox.newSession();
         }
+        inbox.backlog.connected(connect);
         persistent = connect.has(Option.PERSISTENT);
         connection = opened;
         will = newWill;
@@ -131,16 +137,12 @@ final class Client {
 
     void subscribe(String label, List<Action> packet) {
         List<Action> sent = new ArrayList<>();
-        for (Action filter : packet) {
+        for (Action asked : packet) {
+            Action filter = asked.with(Option.ID, packet.get(0).get(Option.ID)); // a packet has one
             Action old = filters.put(filter.topic(), filter);
-            if (filter.has(Option.NO_LOCAL) && filter.get(Option.RETAIN_HANDLING) < (old == null ? 2 : 1)) {
-                messages.retained().stream()
-                        .filter(message -> message.publisher().equals(name)
-                                && filter.matches(message.action().topic()))
-                        .forEach(own -> inbox.expectOwnRetained(
-                                own,
-                                Math.min(own.action().qos(), filter.qos()),
-                                packet.get(0).get(Option.ID)));
+            inbox.backlog.filterChanged(filter, old != null && !inEffect(old).equals(inEffect(filter)));
+            if (filter.get(Option.RETAIN_HANDLING) < (old == null ? 2 : 1)) {
+                expectRetained(filter);
             }
             boolean otherOptions = old != null
                     && Stream.of(Option.NO_LOCAL, Option.RETAIN_AS_PUBLISHED)
@@ -157,8 +159,23 @@ final class Client {
         send(PacketWriter.subscribe(names, mqtt5, request(ServerPacket.SUBACK, label, false, false), sent));
     }
 
+    private static Action inEffect(Action filter) {
+        return filter.with(Option.JOINED, 0).with(Option.RETAIN_HANDLING, 0);
+    }
+
+    private void expectRetained(Action filter) {
+        for (Message message : messages.retained()) {
+            if (filter.matches(message.action().topic())) {
+                inbox.backlog.addRetained(message);
+                if (filter.has(Option.NO_LOCAL) && message.publisher().equals(name)) {
+                    inbox.expectOwnRetained(message, Math.min(message.action().qos(), filter.qos()), filter.get(Option.ID));
+                }
+            }
+        }
+    }
+
     void unsubscribe(String label, List<Action> packet) {
-        packet.forEach(filter -> filters.remove(filter.topic()));
+        packet.forEach(filter -> inbox.backlog.filterChanged(filter, filters.remove(filter.topic()) != null));
         send(PacketWriter.unsubscribe(names, mqtt5, request(ServerPacket.UNSUBACK, label, false, false), packet));
     }
 
@@ -185,6 +202,7 @@ final class Client {
         if (will != null && publishesWill) {
             messages.add(will);
         }
+        inbox.backlog.connectionEnded();
         will = null;
         connected = false;
     }

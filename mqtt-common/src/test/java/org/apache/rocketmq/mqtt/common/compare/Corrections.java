@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.compare;
 
+import java.util.EnumMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -9,6 +13,8 @@ final class Corrections {
 
     private final Set<KnownDifference> allowed;
     private final Set<KnownDifference> made = EnumSet.noneOf(KnownDifference.class);
+
+    private final Map<KnownDifference, List<String>> aside = new EnumMap<>(KnownDifference.class);
 
     Corrections(Set<KnownDifference> allowed) {
         this.allowed = allowed;
@@ -20,6 +26,15 @@ final class Corrections {
             made.add(difference);
         }
         return allowed.contains(difference);
+    }
+
+    /** Keeps something that either server has sent out of the comparison. */
+    void setAside(KnownDifference why, String text) {
+        aside.computeIfAbsent(why, key -> new ArrayList<>()).add(text);
+    }
+
+    List<String> aside(KnownDifference why) {
+        return aside.getOrDefault(why, List.of()).stream().sorted().toList();
     }
 
     Set<KnownDifference> made() {

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.compare.Action.Option;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +56,13 @@ final class Inbox {
     /** Copies of the client's own retained messages that mosquitto is going to send against No Local. */
     private final List<Copy> ownRetained = new ArrayList<>();
 
+    private final Set<Integer> discarded = new HashSet<>();
+    Backlog backlog = new Backlog();
+
     // valid for the connection
     private final Map<String, String> aliases = new HashMap<>();
     private final List<Acknowledgement> withheld = new ArrayList<>();
     private final Set<Integer> awaitedReleases = new HashSet<>();
-    private final Set<Integer> discarded = new HashSet<>();
 
     private record Copy(Message message, int qos, List<String> subscriptionIds) {}
 
@@ -77,6 +78,11 @@ final class Inbox {
     void newSession() {
         unfinished.clear();
         ownRetained.clear();
+        discarded.clear();
+        backlog = new Backlog();
+        if (withholding != null) {
+            backlog.withholds();
+        }
         firstSurelyUnsent = 0;
     }
 
@@ -89,13 +95,19 @@ final class Inbox {
         firstSurelyUnsent = missedPackets ? messages.size() : firstSurelyUnsent;
     }
 
-    void published(Message message, Collection<Action> filters) {
-        allowedQos.put(
-                message,
-                filters.stream()
-                        .filter(filter -> filter.matches(message.action().topic()))
-                        .map(filter -> Math.min(filter.qos(), message.action().qos()))
-                        .collect(Collectors.toCollection(TreeSet::new)));
+    /** @param deaf whether the server may send the message to a connection that does not read */
+    void published(Message message, Collection<Action> filters, boolean deaf) {
+        TreeSet<Integer> allowed = new TreeSet<>();
+        for (Action filter : filters) {
+            if (filter.matches(message.action().topic())) {
+                allowed.add(Math.min(filter.qos(), message.action().qos()));
+                backlog.add(message);
+            }
+        }
+        allowedQos.put(message, allowed);
+        if (!mqtt5 && deaf && allowed.size() > 1 && allowed.first() == 0) {
+            backlog.excuse(message, KnownDifference.OVERLAP_QOS);
+        }
     }
 
     /** @param subscriptionId 0 for none */
@@ -105,6 +117,7 @@ final class Inbox {
 
     void withhold(Action action) {
         withholding = action;
+        backlog.withholds();
     }
 
     void acknowledge(Link link) {
@@ -140,26 +153,52 @@ final class Inbox {
             return Optional.empty();
         }
 
+        KnownDifference excuse = message == null ? null : backlog.excuseOf(message);
+        if (excuse != null) {
+            corrections.setAside(excuse, subject + qos + retain + describe(properties));
+            discard(qos, packetId, link);
+            return Optional.empty();
+        }
+
         String sameId = qos > 0 ? unfinished.put(packetId, subject) : null;
         boolean dupIsOpen = qos > 0 && sameId == null && number < firstSurelyUnsent;
+        boolean recordedRetain = retain;
+        List<Action> changes = mqtt5 && message != null ? backlog.filterChanges(topic) : List.of();
+        if ((sameId != null || dupIsOpen) && changes.size() > 1) {
+            corrections.setAside(KnownDifference.OPTIONS_OF_RESEND, subject + retain + properties.remove(SUBSCRIPTION_ID));
+            recordedRetain &= changes.stream().noneMatch(change -> change.has(Option.RETAIN_AS_PUBLISHED));
+        }
         int recordedQos = message == null || retain ? qos : correctedQos(message, qos);
         String details = "qos=" + recordedQos
-                + (retain ? " retain" : "")
+                + (recordedRetain ? " retain" : "")
                 + ((packet.flags() & 8) != 0 && !dupIsOpen ? " dup" : "")
                 + (sameId == null ? "" : sameId.equals(subject) ? " same-packet-id" : " packet-id-of " + sameId)
                 + describe(properties);
         if (qos > 0) {
             answer(new Acknowledgement(qos == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, packetId), link);
         }
-        List<String> sequences = new ArrayList<>(List.of(topic));
-        if (message != null && !retain) { // retained messages of different topics have no order
-            sequences.add(message.publisher() + " " + message.action().qos() + " " + recordedQos);
+        return Optional.of(new Event("PUBLISH", subject, details, number, sequences(message, recordedQos, retain)));
+    }
+
+    /** In both servers QoS 0 passes a full window. The gateway's retained messages take turns with those that wait. */
+    private List<String> sequences(@Nullable Message message, int qos, boolean retain) {
+        if (message == null) {
+            return List.of();
         }
-        return Optional.of(new Event("PUBLISH", subject, details, number, sequences));
+        List<String> sequences = new ArrayList<>();
+        if (!backlog.mayFillWindow()) {
+            sequences.add(message.action().topic());
+        }
+        if (!retain) { // retained messages of different topics have no order
+            sequences.add(message.action().topic() + " " + qos);
+            sequences.add(message.publisher() + " " + message.action().qos() + " " + qos);
+        }
+        return sequences;
     }
 
     /** Acknowledges a message even while others are withheld, so that it does not come again. */
     private void discard(int qos, int packetId, Link link) {
+        unfinished.remove(packetId);
         if (qos > 0) {
             link.send(PacketWriter.acknowledgement(qos == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, packetId));
         }

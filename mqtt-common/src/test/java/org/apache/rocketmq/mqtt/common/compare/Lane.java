@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.compare;
 
+import java.util.stream.Stream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class Lane {
     private static final Duration LONG_PATIENCE = Duration.ofSeconds(30);
 
     /** mosquitto's default; the gateway's is higher. */
-    private static final int MAX_INFLIGHT = 20;
+    static final int MAX_INFLIGHT = 20;
 
     private final Campaign.Servers servers;
     private final int number;
@@ -62,8 +63,12 @@ final class Lane {
                 known.add(difference);
             }
         }
-        try (Run run = new Run(servers.gateways(), newNames(), new Corrections(Set.of()), expected, patience)) {
+        Corrections none = new Corrections(Set.of());
+        try (Run run = new Run(servers.gateways(), newNames(), none, expected, patience)) {
             Trace actual = run.execute(program, LINGER);
+            Stream.of(KnownDifference.values())
+                    .filter(difference -> !corrections.aside(difference).equals(none.aside(difference)))
+                    .forEach(known::add);
             List<Difference> differences = new ArrayList<>(Difference.between(expected, actual));
             if (!cleanUp(run, program)) {
                 differences.add(new Difference("no answer", "clean-up", "the end of sessions and retained messages"));

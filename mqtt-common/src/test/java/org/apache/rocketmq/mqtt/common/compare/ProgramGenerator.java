@@ -52,7 +52,7 @@ public final class ProgramGenerator {
                 .limit(random.nextInt(2, 5))
                 .map(letter -> letter + (chance(50) ? "3" : "5"))
                 .toList();
-        int length = random.nextInt(10, 30);
+        int length = chance(15) ? random.nextInt(10, 30) : random.nextInt(4, 12);
         while (steps.size() < length) {
             String client = oneOf(clients);
             List<Action> actions = online.contains(client) && !chance(8) ? next(client) : connect(client);

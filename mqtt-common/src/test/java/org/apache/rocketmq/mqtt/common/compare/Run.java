@@ -171,6 +171,7 @@ final class Run implements AutoCloseable {
         }
         Connection old = client.isConnected() && step.has(Verb.CONNECT) ? client.connection() : null;
         int published = messages.size();
+        client.begin(step);
         write(line, step, client);
         awaitAnswers(client.connection());
         if (old != null) {
@@ -284,6 +285,7 @@ final class Run implements AutoCloseable {
             long deliveries = Trace.deliveries(reference.events(connection.name).subList(0, due));
             await(connection, due, () -> Trace.deliveries(connection.events) >= deliveries);
         }
+        client.inbox.backlog.clear();
     }
 
     private void ping(Connection connection) throws IOException, TimeoutException {

@@ -34,7 +34,7 @@ final class PacketOrder {
     private KnownMessages known = KnownMessages.NOT_AWAITED;
     private @Nullable Future<?> pingTimer;
     private int unsubscribing;
-    /** Whether the client has published since its last SUBSCRIBE. */
+    /** Whether the client has published, or has resumed its session, since its last SUBSCRIBE. */
     private boolean published;
     /** Whether the next PUBLISH must wait until the last one is stored. */
     private boolean lastIsAlone;
@@ -115,6 +115,11 @@ final class PacketOrder {
             unsubscribing++;
         }
         apply.accept(input);
+    }
+
+    /** The messages that waited for the session are older than the retained ones of its first SUBSCRIBE. */
+    void resumed() {
+        published = true;
     }
 
     /** An UNSUBSCRIBE is answered. */

@@ -62,6 +62,7 @@ final class SessionStart {
         session.node.events().connected(session);
         session.accept(true, answer); // [MQTT-3.2.2-2]
         session.node.meters().resumed.increment();
+        session.order.resumed();
         session.publishes.resume(state.received());
         session.delivery.resume(directQueue, startOfDirectQueue(state), absence, Qos.EXACTLY_ONCE);
         session.subscriptions.resume(state, now, absence);

@@ -241,6 +241,22 @@ final class PacketOrderTest {
     }
 
     @Test
+    void theBacklogOfASessionComesBeforeTheRetainedMessagesOfItsSubscribe() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 1);
+        device.drop();
+        client.send(publish("a", "old", 1, 1), frame(0x33, text("a"), new byte[] {0, 2}, utf8("new")));
+
+        TestClient again = gateway.open();
+        again.send(device(PERSISTENT), subscribe(1, "a", 1));
+
+        assertThat(again.received())
+                .filteredOn(packet -> packet.startsWith("PUBLISH"))
+                .extracting(packet -> packet.replaceAll("id=\\d+ ", ""))
+                .containsExactly("PUBLISH q1 a old", "PUBLISH q1 a new", "PUBLISH q1 retain a new");
+    }
+
+    @Test
     void aPubrelBehindItsPublishIsAnsweredAfterIt() {
         fakes.appends.shut();
         client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));
