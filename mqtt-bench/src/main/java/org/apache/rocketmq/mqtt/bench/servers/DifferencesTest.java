@@ -74,7 +74,8 @@ public final class DifferencesTest implements Scenario {
             Campaign.Result result = campaign.compare(
                     count,
                     index -> given == null ? ProgramGenerator.generate(seed + index) : given,
-                    options.number("failures"));
+                    options.number("failures"),
+                    System.err::println);
             report.put("run", "seed", seed);
             report.put("run", "gateways", gateways.size());
             report.put("run", "programs", result.programs());

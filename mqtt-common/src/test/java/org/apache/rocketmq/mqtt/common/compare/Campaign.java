@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,6 +28,8 @@ public final class Campaign implements AutoCloseable {
 
     /** While a program shrinks, most of the time would go into waiting for what is missing. */
     private static final Duration SHRINKING_PATIENCE = Duration.ofSeconds(3);
+
+    private static final int PROGRESS_STEP = 500;
 
     /** @param gateways of one cluster */
     public record Servers(InetSocketAddress mosquitto, List<InetSocketAddress> gateways) {}
@@ -86,16 +89,28 @@ public final class Campaign implements AutoCloseable {
         IntStream.range(0, lanes).forEach(number -> idle.add(new Lane(servers, number)));
     }
 
-    /** Begins no more programs when the given number of them has failed. */
-    public Result compare(int count, IntFunction<Program> programs, int maxFailures) {
+    /**
+     * Begins no more programs when the given number of them has failed.
+     *
+     * @param progress gets lines for people, from any thread
+     */
+    public Result compare(int count, IntFunction<Program> programs, int maxFailures, Consumer<String> progress) {
         AtomicInteger failed = new AtomicInteger();
+        AtomicInteger done = new AtomicInteger();
         List<CompletableFuture<Optional<Outcome>>> pending = IntStream.range(0, count)
                 .mapToObj(index -> inLane(lane -> {
                     if (failed.get() >= maxFailures) {
                         return Optional.<Outcome>empty();
                     }
                     Outcome outcome = lane.compare(programs.apply(index), patience, true);
-                    failed.addAndGet(outcome.differences().isEmpty() ? 0 : 1);
+                    if (!outcome.differences().isEmpty()) {
+                        failed.incrementAndGet();
+                        progress.accept("program " + index + ": " + new Failure(index, outcome).firstDifference());
+                    }
+                    int finished = done.incrementAndGet();
+                    if (finished % PROGRESS_STEP == 0) {
+                        progress.accept(finished + " of " + count + " programs, " + failed + " failed");
+                    }
                     return Optional.of(outcome);
                 }))
                 .toList();

@@ -168,7 +168,8 @@ final class Client {
             if (filter.matches(message.action().topic())) {
                 inbox.backlog.addRetained(message);
                 if (filter.has(Option.NO_LOCAL) && message.publisher().equals(name)) {
-                    inbox.expectOwnRetained(message, Math.min(message.action().qos(), filter.qos()), filter.get(Option.ID));
+                    inbox.expectOwnRetained(
+                            message, Math.min(message.action().qos(), filter.qos()), filter.get(Option.ID));
                 }
             }
         }

@@ -165,7 +165,8 @@ final class Inbox {
         boolean recordedRetain = retain;
         List<Action> changes = mqtt5 && message != null ? backlog.filterChanges(topic) : List.of();
         if ((sameId != null || dupIsOpen) && changes.size() > 1) {
-            corrections.setAside(KnownDifference.OPTIONS_OF_RESEND, subject + retain + properties.remove(SUBSCRIPTION_ID));
+            corrections.setAside(
+                    KnownDifference.OPTIONS_OF_RESEND, subject + retain + properties.remove(SUBSCRIPTION_ID));
             recordedRetain &= changes.stream().noneMatch(change -> change.has(Option.RETAIN_AS_PUBLISHED));
         }
         int recordedQos = message == null || retain ? qos : correctedQos(message, qos);
