@@ -188,8 +188,8 @@ public final class RetainedSender extends MessageSource {
                 });
     }
 
-    boolean hasPage() {
-        return !withPage.isEmpty();
+    boolean hasQueries() {
+        return !withPage.isEmpty() || !withoutPage.isEmpty();
     }
 
     /** Ends all queries of a subscription. */

@@ -271,9 +271,9 @@ public final class SessionDelivery {
         }
     }
 
-    /** Whether retained messages are read and not sent yet. */
+    /** Whether retained messages of an answered SUBSCRIBE are not sent yet. */
     public boolean hasRetainedToSend() {
-        return retained != null && retained.hasPage();
+        return retained != null && retained.hasQueries();
     }
 
     private boolean isOver(KnownMessagesWait wait) {
