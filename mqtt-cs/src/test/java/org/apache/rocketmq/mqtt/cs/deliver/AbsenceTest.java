@@ -47,10 +47,10 @@ final class AbsenceTest {
     }
 
     @Test
-    void repeatsQos1ThatWasNotReadFromTheBroker() {
+    void doesNotRepeatQos1ThatWasAcknowledgedBeforeItWasRead() {
         fakes.known = receiveFromMemoryAndMove(1);
 
-        assertThat(connect().received()).containsExactly(PRESENT, "PUBLISH q1 id=1 a m");
+        assertThat(connect().received()).containsExactly(PRESENT);
     }
 
     @Test
