@@ -24,8 +24,13 @@ import org.apache.rocketmq.mqtt.cs.share.CallFormat;
  * The changes of a session that were not written when a claim ended, and their format in the answer to a takeover.
  *
  * @param epoch epoch of that claim. Only the claim that has fenced it may apply the changes
+ * @param disconnected epoch of the client's last claim whose will a DISCONNECT has discarded; 0 if there is none
  */
-record LastChanges(long epoch, List<SessionChange> changes) {
+record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
+
+    LastChanges(long epoch, List<SessionChange> changes) {
+        this(epoch, changes, 0);
+    }
 
     /** Also the empty answer of a gateway of an earlier release. */
     static final LastChanges NONE = new LastChanges(0, List.of());
@@ -48,7 +53,7 @@ record LastChanges(long epoch, List<SessionChange> changes) {
     }
 
     Payload encode() {
-        if (changes.isEmpty()) {
+        if (changes.isEmpty() && disconnected == 0) {
             return Payload.EMPTY;
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -59,6 +64,7 @@ record LastChanges(long epoch, List<SessionChange> changes) {
             for (SessionChange change : changes) {
                 write(out, change);
             }
+            out.writeLong(disconnected);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -146,7 +152,7 @@ record LastChanges(long epoch, List<SessionChange> changes) {
             if (version != VERSION) {
                 throw new IllegalArgumentException("version: " + version + " (expected: " + VERSION + ")");
             }
-            return new LastChanges(in.readLong(), CallFormat.list(in, LastChanges::change));
+            return new LastChanges(in.readLong(), CallFormat.list(in, LastChanges::change), in.readLong());
         } catch (IOException e) {
             throw new IllegalArgumentException("answer of " + answer.size() + " bytes is cut short", e);
         }

@@ -40,7 +40,7 @@ public record NodeServices(
         ConnectionRegistry registry = new ConnectionRegistry();
         ports.sessions().onLoss(registry::disconnectAll);
         WillPublisher wills = new WillPublisher(store, ports, pendingWrites, meters.willFailed);
-        Takeovers takeovers = new Takeovers(ports, registry, settings);
+        Takeovers takeovers = new Takeovers(ports, registry, wills, settings);
         ports.routes().listen(takeovers);
         Permissions permissions =
                 new Permissions(settings.clientLimits(), ports.authorizer(), ports.events(), ports.meters());

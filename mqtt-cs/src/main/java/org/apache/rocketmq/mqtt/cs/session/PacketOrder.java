@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class PacketOrder {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     private KnownMessages known = KnownMessages.NOT_AWAITED;
     private @Nullable Future<?> pingTimer;
-    private int unsubscribing;
+    private final ArrayDeque<UnsubAck> unsubAcks = new ArrayDeque<>(0);
     /** Whether the client has published, or has resumed its session, since its last SUBSCRIBE. */
     private boolean published;
     /** Whether the next PUBLISH must wait until the last one is stored. */
@@ -111,8 +112,6 @@ final class PacketOrder {
             lastIsAlone = session.publishes.isStoredAlone(publish);
         } else if (input instanceof Packet.Subscribe) {
             published = false;
-        } else if (input instanceof Packet.Unsubscribe) {
-            unsubscribing++;
         }
         apply.accept(input);
     }
@@ -122,9 +121,14 @@ final class PacketOrder {
         published = true;
     }
 
-    /** An UNSUBSCRIBE is answered. */
+    /** Keeps the answer to the UNSUBSCRIBE that has just started. */
+    void answerLater(UnsubAck answer) {
+        unsubAcks.add(answer);
+    }
+
+    /** An UNSUBSCRIBE is stored, and so are the earlier ones: their answers go first. */
     void unsubscribed() {
-        unsubscribing--;
+        session.send(unsubAcks.remove());
         proceed();
     }
 
@@ -132,7 +136,7 @@ final class PacketOrder {
         boolean isSubscribing = session.subscriptions.isSubscribing();
         boolean isStoring = session.publishes.isStoring();
         if (input instanceof Packet.Subscribe subscribe) {
-            if (isStoring || unsubscribing > 0) {
+            if (isStoring || !unsubAcks.isEmpty()) {
                 return false;
             }
             if (session.subscriptions.changesExisting(subscribe)) {
@@ -153,9 +157,9 @@ final class PacketOrder {
         }
         if (input instanceof DisconnectReason && session.writer != null && session.delivery.hasRetainedToSend()) {
             // only a message that was sent is kept for the next connection
-            return !isSubscribing && unsubscribing == 0 && areKnownMessagesSent();
+            return !isSubscribing && unsubAcks.isEmpty() && areKnownMessagesSent();
         }
-        return !isSubscribing && unsubscribing == 0 && !(input instanceof Fault && isStoring);
+        return !isSubscribing && unsubAcks.isEmpty() && !(input instanceof Fault && isStoring);
     }
 
     /** Stored messages must go out under the subscriptions that the client had when they were stored. */

@@ -92,7 +92,6 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** What the client's DISCONNECT says, from when it is read; it may still wait behind other packets. */
     private @Nullable DisconnectReason leaving;
 
-    private boolean disconnectWaits;
     /** Whether the client has sent too much, and probably sends more. */
     private boolean isFlooding;
 
@@ -282,7 +281,6 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             close(reason, ""); // the subscriptions end anyway, so no packet has to wait for them
         } else {
             endInput(reason);
-            disconnectWaits = discardsWill;
         }
     }
 
@@ -490,7 +488,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** @param reason the cause, unless the client has sent DISCONNECT before */
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void end(DisconnectReason cause, DisconnectReason reason, String detail) {
-        if (disconnectWaits && reason.discardsWill()) {
+        if (accepted && ownership.hasWill() && reason.discardsWill()) {
             node.wills().discard(ownership.slot().claim(), loop.executor());
         }
         if (accepted) {

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
@@ -124,14 +125,14 @@ public final class SessionOwnership {
         inherited = node.takeovers().inherited(claimed, elsewhere, loop);
         if (ended) { // the client has connected again all the same, which ends its older connection
             CompletionStage<Void> unused = node.registry().disconnectOlder(claimed.claim(), "");
-            publishWillOfLastConnection(claimed);
+            publishWillOfLastConnection(claimed, elsewhere);
             releaseUnused(claimed.claim());
             return;
         }
         ConnectionSlot registered =
                 node.registry().register(claimed.claim(), channel, elsewhere.thenAccept(last -> {}));
         if (registered == null) {
-            publishWillOfLastConnection(claimed);
+            publishWillOfLastConnection(claimed, elsewhere);
             onDone.accept(null);
             return;
         }
@@ -140,7 +141,7 @@ public final class SessionOwnership {
         PortCall.call(
                 channel,
                 () -> registered.othersClosed.thenCompose(closed -> {
-                    publishWillOfLastConnection(claimed);
+                    publishWillOfLastConnection(claimed, elsewhere);
                     // the will must be stored before the messages that the client publishes now
                     return node.wills()
                             .stored(client, loop, node.settings().takeoverTimeout())
@@ -155,10 +156,19 @@ public final class SessionOwnership {
                 fault -> failed(fault, onFailure));
     }
 
-    /** The last connection ended without DISCONNECT [MQTT-3.1.2-8]. Only this claim has made its will due. */
-    private void publishWillOfLastConnection(Claimed claimed) {
-        if (claimed.overtaken() != null) {
-            CompletionStage<Void> unused = node.wills().publishEnded(claimed.overtaken(), loop);
+    /**
+     * The metadata knows of no DISCONNECT of the last connection [MQTT-3.1.2-8], but its gateway may [MQTT-3.14.4-3]. Only
+     * this claim has made its will due.
+     */
+    private void publishWillOfLastConnection(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
+        DueWill due = claimed.overtaken();
+        if (due != null) {
+            CompletionStage<Void> unused = elsewhere.thenCompose(last -> {
+                if (last.disconnected() == due.claim().epoch()) {
+                    node.wills().discard(due.claim(), loop);
+                }
+                return node.wills().publishEnded(due, loop);
+            });
         }
     }
 

@@ -58,6 +58,7 @@ public final class Takeovers implements RouteListener {
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
+    private final WillPublisher wills;
     private final Duration timeout;
     private final Counter requested;
     private final Counter unanswered;
@@ -65,10 +66,11 @@ public final class Takeovers implements RouteListener {
     private final Counter changesLost;
     private final AtomicInteger pending = new AtomicInteger();
 
-    Takeovers(Ports ports, ConnectionRegistry registry, ConnectSettings settings) {
+    Takeovers(Ports ports, ConnectionRegistry registry, WillPublisher wills, ConnectSettings settings) {
         this.peers = ports.peers();
         this.nodes = ports.nodes();
         this.registry = registry;
+        this.wills = wills;
         this.timeout = settings.takeoverTimeout();
         Meters meters = ports.meters();
         this.requested = meters.counter("mqtt_takeovers");
@@ -81,12 +83,13 @@ public final class Takeovers implements RouteListener {
 
     private CompletionStage<Payload> answer(Claim claim, String node) {
         return registry.disconnectOlder(claim, node).thenCombine(unwritten.before(claim), (closed, last) -> {
-            Payload answer = last.encode();
+            long disconnected = wills.discardedEpoch(claim.client());
+            Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
             if (answer.size() <= MAX_ANSWER_BYTES) {
                 return answer;
             }
             changesLost.increment();
-            return Payload.EMPTY;
+            return new LastChanges(0, List.of(), disconnected).encode();
         });
     }
 

@@ -32,9 +32,8 @@ record UnsubscribeFlow(SessionHandler session) {
 
     /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
     void onUnsubscribe(Unsubscribe packet) {
-        UnsubAck answer = unsubscribe(packet);
+        session.order.answerLater(unsubscribe(packet));
         if (session.writer == null) {
-            session.send(answer);
             session.order.unsubscribed();
             return;
         }
@@ -44,7 +43,6 @@ record UnsubscribeFlow(SessionHandler session) {
                 session.node.settings().metadataTimeout());
         CompletionStage<Void> unused = session.writer.flush().whenComplete((done, fault) -> {
             timer.cancel(false);
-            session.send(answer);
             session.requests.answered(SubscribeFlow.REQUEST_SIZE);
             session.order.unsubscribed();
         });

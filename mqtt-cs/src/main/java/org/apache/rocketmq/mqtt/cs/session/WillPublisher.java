@@ -5,7 +5,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,8 +49,8 @@ public final class WillPublisher {
     /** Completes for each client when none of its wills is being stored. */
     private final Map<ClientId, CompletableFuture<Void>> unstored = new ConcurrentHashMap<>();
 
-    /** Connections that ended a short time ago with a DISCONNECT that had to wait. */
-    private final Set<Claim> discarded = ConcurrentHashMap.newKeySet();
+    /** The epoch of each client whose connection had a will and ended with DISCONNECT a short time ago. */
+    private final Map<ClientId, Long> discarded = new ConcurrentHashMap<>();
 
     WillPublisher(PublishStore store, Ports ports, PendingWrites pendingWrites, Counter refused) {
         this.store = store;
@@ -78,10 +77,17 @@ public final class WillPublisher {
      */
     void discard(Claim claim, EventExecutor loop) {
         if (!loop.isShuttingDown()) {
-            discarded.add(claim);
-            Future<?> unused =
-                    loop.schedule(() -> discarded.remove(claim), DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+            discarded.merge(claim.client(), claim.epoch(), Math::max);
+            Future<?> unused = loop.schedule(
+                    () -> discarded.remove(claim.client(), claim.epoch()),
+                    DISCARD_MEMORY.toMillis(),
+                    TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** The epoch of the last {@link #discard} of a client; 0 if there was none a short time ago. */
+    long discardedEpoch(ClientId client) {
+        return discarded.getOrDefault(client, 0L);
     }
 
     /** Publishes a will that another node may have published. */
@@ -140,7 +146,7 @@ public final class WillPublisher {
     }
 
     private CompletionStage<Void> store(DueWill will, boolean mayBeStored, EventExecutor loop) {
-        if (discarded.contains(will.claim())) {
+        if (discardedEpoch(will.claim().client()) == will.claim().epoch()) {
             return CompletableFuture.completedStage(null);
         }
         Message message = will.will().message(will.claim().client());

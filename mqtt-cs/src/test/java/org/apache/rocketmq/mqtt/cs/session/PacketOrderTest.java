@@ -257,6 +257,19 @@ final class PacketOrderTest {
     }
 
     @Test
+    void unsubscribesAreAnsweredInOrder() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 2);
+        fakes.writes.shut();
+        gateway.store("a", "m", 2);
+        device.send(unsubscribe(2, "x"));
+        gateway.pass(Duration.ofSeconds(2)); // the first stops waiting for the message, and waits for the same write
+        device.send(unsubscribe(3, "y"));
+        open(fakes.writes);
+        assertThat(device.received()).containsExactly("PUBLISH q2 id=1 a m", "UNSUBACK 2", "UNSUBACK 3");
+    }
+
+    @Test
     void aPubrelBehindItsPublishIsAnsweredAfterIt() {
         fakes.appends.shut();
         client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));

@@ -11,12 +11,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -82,6 +87,36 @@ final class TakeoverTest {
 
         assertThat(client.received()).containsExactly("CONNACK 0");
         assertThat(unanswered()).isZero();
+    }
+
+    /** Ends a connection with DISCONNECT, which does not reach the metadata before the next claim. */
+    private void disconnectWithWill() {
+        TestClient client = here.connect(connect("MQTT", 4, 0x06, 0, text("c"), text("status"), text("will")));
+        fakes.releases.shut();
+        client.send(new byte[] {(byte) 0xE0, 0});
+    }
+
+    @Test
+    void tellsTheNextGatewayThatADisconnectHasDiscardedTheWill() {
+        disconnectWithWill();
+
+        assertThat(LastChanges.decode(takeOver(1_000).join()).disconnected()).isPositive();
+        fakes.releases.open();
+    }
+
+    @Test
+    void publishesNoWillIfTheLastGatewayHasReadADisconnect() {
+        Will will = new Will(new TopicName("status"), Payload.ofUtf8("will"), Qos.AT_MOST_ONCE, false);
+        Claim last = fakes.metadata
+                .claim(new ClaimRequest(C, true, 0, will, Map.of()))
+                .toCompletableFuture()
+                .join()
+                .claim();
+        thereAnswers();
+        answer = CompletableFuture.completedFuture(new LastChanges(0, List.of(), last.epoch()).encode());
+
+        assertThat(connectFromThere().received()).containsExactly("CONNACK 0");
+        assertThat(fakes.store.appended()).isEmpty();
     }
 
     @Test
