@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -33,6 +35,11 @@ public final class TopicDirectory {
 
     /** Limit of the missing topics that are remembered. Beyond it they are forgotten and looked up again. */
     private static final int MAX_MISSING = 100_000;
+
+    /** A topic that only some brokers have is looked up so often again, with pauses, before it is used. */
+    private static final int LOOKUPS_OF_NEW_TOPIC = 5;
+
+    private static final long LOOKUP_PAUSE_MILLIS = 200;
 
     private final Cluster cluster;
     private final boolean autoCreate;
@@ -199,9 +206,7 @@ public final class TopicDirectory {
     /** Changes a topic only if its queues are still as gateways create them. The next refresh finds the new queues. */
     private void createOnNewBrokers(String topic, TopicQueues queues) {
         Map<Broker, Integer> writable = queues.counts();
-        if (!autoCreate
-                || !queues.readable().equals(queues.writable())
-                || !writable.values().stream().allMatch(count -> count == queuesOfNewTopic)) {
+        if (!isAsCreated(queues)) {
             return;
         }
         for (Broker broker : cluster.masters()) {
@@ -228,7 +233,7 @@ public final class TopicDirectory {
     private CompletionStage<TopicQueues> findOrCreate(String topic) {
         return cluster.routes().queues(topic).thenCompose(found -> {
             if (found.isPresent()) {
-                return CompletableFuture.completedStage(found.get());
+                return awaitAllBrokers(topic, found.get(), LOOKUPS_OF_NEW_TOPIC);
             }
             return existsOnBroker(topic).thenCompose(exists -> {
                 if (exists) {
@@ -238,6 +243,27 @@ public final class TopicDirectory {
                 return ownTopics.contains(topic) ? create(topic) : createUnlessInOtherCluster(topic);
             });
         });
+    }
+
+    /**
+     * Another gateway may be creating the topic, and brokers register it one after another. Messages would go to the first
+     * broker and then change to their own, and lose their order.
+     */
+    private CompletionStage<TopicQueues> awaitAllBrokers(String topic, TopicQueues found, int lookups) {
+        if (lookups == 0 || !isAsCreated(found) || found.counts().keySet().containsAll(cluster.masters())) {
+            return CompletableFuture.completedStage(found);
+        }
+        Executor later = CompletableFuture.delayedExecutor(LOOKUP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(() -> topic, later)
+                .thenCompose(cluster.routes()::queues)
+                .thenCompose(again -> awaitAllBrokers(topic, again.orElse(found), lookups - 1));
+    }
+
+    /** Whether the queues are as gateways create them. */
+    private boolean isAsCreated(TopicQueues queues) {
+        return autoCreate
+                && queues.readable().equals(queues.writable())
+                && queues.counts().values().stream().allMatch(count -> count == queuesOfNewTopic);
     }
 
     /** Producers of another cluster on the same name server would otherwise send to brokers of this cluster, too. */

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.remoting.common.TlsMode;
 import org.apache.rocketmq.remoting.netty.NettyRemotingServer;
@@ -131,6 +132,15 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** As a name server: every topic has one queue at each of these brokers. */
     public ScriptedServer routes(Map<String, String> masters) {
+        return routes(() -> masters);
+    }
+
+    /** The same with brokers that may differ for each request. */
+    public ScriptedServer routes(Supplier<Map<String, String>> masters) {
+        return answers(RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> withBody(routeOf(masters.get())));
+    }
+
+    private static TopicRouteData routeOf(Map<String, String> masters) {
         TopicRouteData route = new TopicRouteData();
         route.setBrokerDatas(brokers("cluster", masters));
         route.setQueueDatas(masters.keySet().stream()
@@ -143,7 +153,7 @@ public final class ScriptedServer implements AutoCloseable {
                     return queues;
                 })
                 .toList());
-        return answers(RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> withBody(route));
+        return route;
     }
 
     private static List<BrokerData> brokers(String cluster, Map<String, String> masters) {

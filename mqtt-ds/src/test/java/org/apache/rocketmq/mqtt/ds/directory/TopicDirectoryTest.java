@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -57,6 +58,15 @@ final class TopicDirectoryTest {
         a.close();
         b.close();
         scheduler.close();
+    }
+
+    @Test
+    void waitsUntilAllBrokersHaveRegisteredANewTopic() throws Exception {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        names.routes(() -> isFirst.getAndSet(false)
+                ? Map.of("broker-a", a.address())
+                : Map.of("broker-a", a.address(), "broker-b", b.address()));
+        assertThat(done(topics.resolve(TOPIC)).counts()).hasSize(2);
     }
 
     @Test
