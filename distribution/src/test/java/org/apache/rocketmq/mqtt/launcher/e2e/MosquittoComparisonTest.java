@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.compare.Campaign;
+import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
+import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The short run of the comparison; mqtt-bench/differences.sh is the long one. See docs/differences.md. */
+@ExtendWith(GatewayExtension.class)
+final class MosquittoComparisonTest {
+
+    private static final int PROGRAMS = 60;
+    private static final int LANES = 20;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    @BeforeAll
+    static void needsMosquitto() {
+        assumeTrue(Mosquitto.program().isPresent(), Mosquitto.MISSING);
+    }
+
+    @Test
+    void generatedProgramsShowOnlyListedDifferences(GatewayUnderTest gateway) throws IOException {
+        try (Mosquitto mosquitto = Mosquitto.start();
+                Campaign campaign = new Campaign(
+                        new Campaign.Servers(mosquitto.address(), List.of(gateway.address())), LANES, PATIENCE)) {
+            Campaign.Result result = campaign.compare(PROGRAMS, ProgramGenerator::generate, 1, System.err::println);
+
+            assertThat(campaign.shrink(result.failures(), 1))
+                    .extracting(failure -> failure.describe(1))
+                    .isEmpty();
+            assertThat(result.programs()).isEqualTo(PROGRAMS);
+            assertThat(result.deliveries()).isGreaterThan(10L * PROGRAMS);
+        }
+    }
+}
