@@ -155,8 +155,11 @@ final class PacketOrder {
                 && (lastIsAlone || session.publishes.isStoredAlone(publish))) {
             return false;
         }
-        if (input instanceof DisconnectReason && session.writer != null && session.delivery.hasRetainedToSend()) {
-            // only a message that was sent is kept for the next connection
+        // An older retained message must not follow the client's own. Only one that was sent outlasts the connection.
+        boolean followsRetained = input instanceof Packet.Publish
+                ? !published
+                : input instanceof DisconnectReason && session.writer != null;
+        if (followsRetained && session.delivery.hasRetainedToSend()) {
             return !isSubscribing && unsubAcks.isEmpty() && areKnownMessagesSent();
         }
         return !isSubscribing && unsubAcks.isEmpty() && !(input instanceof Fault && isStoring);

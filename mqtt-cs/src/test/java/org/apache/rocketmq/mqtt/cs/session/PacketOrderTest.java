@@ -270,6 +270,19 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aPublishBehindASubscribeFollowsRetainedMessagesThatAreReadLate() {
+        client.send(retain("a/1", "old"), subscribe(1, "a/+", 0));
+        client.ignore();
+        fakes.finds.shut();
+        client.send(subscribe(2, "a/#", 0), publish("a/1", "new"));
+        fakes.finds.fail(0);
+        gateway.run();
+        open(fakes.finds);
+        assertThat(client.received())
+                .containsExactly("SUBACK 2 [0]", "PUBLISH q0 retain a/1 old", "PUBLISH q0 a/1 new");
+    }
+
+    @Test
     void aPubrelBehindItsPublishIsAnsweredAfterIt() {
         fakes.appends.shut();
         client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));
