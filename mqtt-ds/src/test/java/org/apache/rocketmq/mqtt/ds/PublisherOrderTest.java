@@ -187,6 +187,21 @@ final class PublisherOrderTest {
     }
 
     @Test
+    void countsABacklogOfSingleMessagesAndBursts() throws Exception {
+        QueueName queue = b.server.queues().queueOf(new TopicFilter(parent + "/#"));
+        try (Subscriber subscriber = a.subscribe(parent + "/#")) {
+            for (int i = 0; i < 40; i++) {
+                done(publish(i));
+            }
+            publishAll(300);
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().size() == 340);
+            assertThat(done(b.server.inspector().waiting(queue, StartPoint.EARLIEST))
+                            .messages())
+                    .isEqualTo(340);
+        }
+    }
+
+    @Test
     void showsTheMessagesOfABurstToOperators() throws Exception {
         QueueName queue = b.server.queues().queueOf(new TopicFilter(parent + "/#"));
         try (Subscriber subscriber = a.subscribe(parent + "/#")) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
- * that is a {@link Reference} has several messages: the first entries are counted, and the others estimated from them. Any
+ * that is a {@link Reference} has several messages: up to 256 entries are counted, and more are estimated from samples. Any
  * thread.
  */
 public record QueueInspector(Cluster cluster) implements StoredQueues {
@@ -39,7 +39,8 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     private static final long MOST_BYTES = 8 << 20;
 
     private static final int PULLED_IN_SEARCH = 16;
-    private static final int COUNTED_ENTRIES = 32;
+    private static final int SAMPLES = 8;
+    private static final int SAMPLE_SIZE = 32;
 
     @Override
     public CompletionStage<Waiting> waiting(QueueName queue, StartPoint from) {
@@ -94,27 +95,52 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
 
     /** Counts the messages between two log positions, which are in so many entries, and in a part of the next. */
     private CompletionStage<Waiting> count(QueueAddress queue, long offset, long entries, long from, long end) {
+        long each = Math.max(SAMPLE_SIZE, (entries + SAMPLES - 1) / SAMPLES);
+        CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
+        for (long first = 0; first < entries; first += each) {
+            all = all.thenCombine(
+                    sample(queue, offset + first, Math.min(each, entries - first), from, end), Waiting::plus);
+        }
+        return end == Long.MAX_VALUE
+                ? all
+                : all.thenCompose(
+                        before -> partOfNext(queue, offset + entries, from, end).thenApply(before::plus));
+    }
+
+    /** Asks for the end of the queue first, because a pull may create it. */
+    private CompletionStage<Waiting> partOfNext(QueueAddress queue, long offset, long from, long end) {
         return cluster.calls()
-                .pull(queue, PullFilter.ALL, offset, (int) Math.min(entries + 1, COUNTED_ENTRIES), 0)
-                .thenApply(pulled -> {
-                    List<MessageExt> read = pulled.messages();
-                    if (read.isEmpty()) {
-                        return new Waiting(entries, 0);
-                    }
-                    int counted = (int) Math.min(read.size(), end == Long.MAX_VALUE ? entries : entries + 1);
-                    long messages = 0;
-                    for (MessageExt stored : read.subList(0, counted)) {
-                        long position = queue.broker().positionOf(stored.getCommitLogOffset());
-                        Reference reference = Reference.decode(stored);
-                        List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.topic());
-                        messages += numbers.stream()
-                                .filter(number -> position + number >= from && position + number < end)
-                                .count();
-                    }
-                    return new Waiting(
-                            counted >= entries ? messages : messages * entries / counted,
-                            read.get(0).getStoreTimestamp());
-                });
+                .maxOffsetIfExists(queue)
+                .thenCompose(last -> offset >= last.orElse(0L)
+                        ? CompletableFuture.completedStage(Waiting.NONE)
+                        : countIn(queue, offset, 1, from, end).thenApply(read -> new Waiting(read.messages(), 0)));
+    }
+
+    /** Reads the first of some entries, and takes the others to have as many messages. */
+    private CompletionStage<Waiting> sample(QueueAddress queue, long offset, long entries, long from, long end) {
+        return countIn(queue, offset, (int) Math.min(entries, SAMPLE_SIZE), from, end)
+                .thenApply(read -> new Waiting(
+                        read.entries() == 0 ? entries : read.messages() * entries / read.entries(),
+                        read.firstAtMillis()));
+    }
+
+    private record Counted(int entries, long messages, long firstAtMillis) {}
+
+    private CompletionStage<Counted> countIn(QueueAddress queue, long offset, int most, long from, long end) {
+        return cluster.calls().pull(queue, PullFilter.ALL, offset, most, 0).thenApply(pulled -> {
+            List<MessageExt> read = pulled.messages();
+            long messages = 0;
+            for (MessageExt stored : read) {
+                long position = queue.broker().positionOf(stored.getCommitLogOffset());
+                Reference reference = Reference.decode(stored);
+                List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.topic());
+                messages += numbers.stream()
+                        .filter(number -> position + number >= from && position + number < end)
+                        .count();
+            }
+            return new Counted(
+                    read.size(), messages, read.isEmpty() ? 0 : read.get(0).getStoreTimestamp());
+        });
     }
 
     @Override
