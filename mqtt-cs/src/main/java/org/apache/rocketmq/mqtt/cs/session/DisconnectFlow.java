@@ -47,6 +47,11 @@ final class DisconnectFlow {
                 : DisconnectReason.DISCONNECT_WITH_WILL;
     }
 
+    /** Whether the client's DISCONNECT sets the session expiry to 0. */
+    boolean endsSession() {
+        return newExpirySeconds != null && newExpirySeconds == 0;
+    }
+
     /** To be called once, before the session of an accepted client ends. */
     void ended(DisconnectReason reason, String detail) {
         tell(reason.reasonCode(), reason.tag());

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
@@ -68,8 +69,16 @@ final class PacketOrder {
             session.requests.add(added.size);
             if (input instanceof Packet.PingReq && pingTimer == null) {
                 pingTimer = session.schedule(this::answerPings, LONGEST_PING_WAIT);
+            } else if (input instanceof Packet.Subscribe subscribe) {
+                session.subscriptions.onQueued(subscribe);
             }
         }
+    }
+
+    /** Whether a PUBLISH of QoS 2 waits. */
+    boolean holdsQos2() {
+        return waiting.stream()
+                .anyMatch(each -> each.input instanceof Packet.Publish publish && publish.qos() == Qos.EXACTLY_ONCE);
     }
 
     private void answerPings() {

@@ -265,7 +265,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
      * can connect again, unless the end of a persistent session would withdraw messages of QoS 2.
      */
     private boolean mayCloseAtOnce() {
-        return writer == null || (ownership.hasWill() && !publishes.awaitsAnyPubRec());
+        return ownership.hasWill() && !publishes.awaitsAnyPubRec();
     }
 
     private void onDisconnect(Packet.Disconnect packet) {
@@ -276,18 +276,27 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         }
         DisconnectReason reason = disconnects.onDisconnect(packet);
         leaving = reason;
-        boolean discardsWill = reason.discardsWill() && ownership.hasWill();
-        if (discardsWill && writer == null) {
-            close(reason, ""); // the subscriptions end anyway, so no packet has to wait for them
+        if (reason == DisconnectReason.DISCONNECT && mayEndSessionAtOnce()) {
+            close(reason, "");
         } else {
             endInput(reason);
         }
+    }
+
+    /**
+     * Whether the session ends with the connection, so that no packet has to wait for its subscriptions. Its messages
+     * and its end must reach the metadata before the client's next claim. The end of a stored session would withdraw
+     * messages of QoS 2.
+     */
+    private boolean mayEndSessionAtOnce() {
+        return writer == null || (disconnects.endsSession() && !publishes.awaitsAnyPubRec() && !order.holdsQos2());
     }
 
     /** Reads no further packets. The end is a {@link Fault} or a {@link DisconnectReason}. */
     private void endInput(Object end) {
         if (!inputEnded) {
             stopReading();
+            subscriptions.stopShared();
             order.add(end);
         }
     }
@@ -335,6 +344,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
 
     boolean hasEnded() {
         return ended;
+    }
+
+    boolean hasInputEnded() {
+        return inputEnded;
     }
 
     /** Whether the gateway reads from the client, so that it notices the client's packets. */

@@ -124,8 +124,8 @@ public final class SessionOwnership {
         CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
         inherited = node.takeovers().inherited(claimed, elsewhere, loop);
         if (ended) { // the client has connected again all the same, which ends its older connection
-            CompletionStage<Void> unused = node.registry().disconnectOlder(claimed.claim(), "");
-            publishWillOfLastConnection(claimed, elsewhere);
+            CompletionStage<Void> closedHere = node.registry().disconnectOlder(claimed.claim(), "");
+            publishWillOfLastConnection(claimed, closedHere.thenCompose(closed -> elsewhere));
             releaseUnused(claimed.claim());
             return;
         }
@@ -163,12 +163,12 @@ public final class SessionOwnership {
     private void publishWillOfLastConnection(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
         DueWill due = claimed.overtaken();
         if (due != null) {
-            CompletionStage<Void> unused = elsewhere.thenCompose(last -> {
+            CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
                 if (last.disconnected() == due.claim().epoch()) {
                     node.wills().discard(due.claim(), loop);
                 }
-                return node.wills().publishEnded(due, loop);
             });
+            CompletionStage<Void> unused = node.wills().publishEnded(due, closed, loop);
         }
     }
 

@@ -72,6 +72,8 @@ final class SubscribeFlow {
     final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
     /** In the order of their arrival. */
     private final ArrayDeque<PendingSubscribe> unanswered = new ArrayDeque<>(0);
+    /** Those that wait in the {@link PacketOrder}, in the same order. */
+    private final ArrayDeque<PendingSubscribe> queued = new ArrayDeque<>(0);
     /** A SUBACK was sent, and its retained messages go out before anything else happens. */
     private boolean answering;
     /** Length of all filters. */
@@ -183,9 +185,16 @@ final class SubscribeFlow {
         return false;
     }
 
+    /** The packet waits behind others, and that counts towards its deadline. */
+    void onQueued(Subscribe packet) {
+        PendingSubscribe pending = new PendingSubscribe(packet);
+        queued.add(pending);
+        await(pending, 1);
+    }
+
     /** Handles the filters one after another, as if each had its own packet [MQTT-3.8.4-4]. */
     void onSubscribe(Subscribe packet) {
-        PendingSubscribe pending = new PendingSubscribe(packet);
+        PendingSubscribe pending = queued.isEmpty() ? new PendingSubscribe(packet) : queued.remove();
         unanswered.add(pending);
         session.requests.add(pending.requests.size() * REQUEST_SIZE);
         Map<SubscriptionState, List<Request>> changed = new LinkedHashMap<>(0);
@@ -196,7 +205,7 @@ final class SubscribeFlow {
                 StartPoint.EARLIEST,
                 () -> requests.forEach(
                         request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
-        if (!pending.isReady) {
+        if (!pending.isReady && pending.timeout == null) {
             await(pending, 1);
         }
     }
@@ -364,17 +373,17 @@ final class SubscribeFlow {
         List<Request> open = pending.requests.stream()
                 .filter(request -> request.code == Request.UNDECIDED)
                 .toList();
-        SubscriptionState first = Objects.requireNonNull(open.get(0).subscription);
+        TopicFilter filter = open.get(0).wanted.filter();
+        SubscriptionState first = open.get(0).subscription;
+        String obstacle = first == null ? "earlier packets of the client are not finished" : first.obstacle();
         if (waits < MAX_WAITS) {
-            session.node.meters().subscriptionDelayed(session.client.id(), first.filter, first.obstacle());
+            session.node.meters().subscriptionDelayed(session.client.id(), filter, obstacle);
             await(pending, waits + 1);
             return;
         }
-        session.node
-                .meters()
-                .notSubscribed(session.client.id(), first.filter, "connection closed, " + first.obstacle());
+        session.node.meters().notSubscribed(session.client.id(), filter, "connection closed, " + obstacle);
         open.forEach(request -> session.node.events().notSubscribed(session, request));
-        session.close(DisconnectReason.SUBSCRIBE_FAILED, first.obstacle());
+        session.close(DisconnectReason.SUBSCRIBE_FAILED, obstacle);
     }
 
     private void withdraw(SubscriptionState subscription) {
@@ -465,7 +474,18 @@ final class SubscribeFlow {
         }
     }
 
+    /** The client is leaving, so other members get the messages of its groups. A stored session stays subscribed. */
+    void stopShared() {
+        for (SubscriptionState subscription : subscriptions.values()) {
+            if (subscription.share != null) {
+                subscription.share.stop();
+            }
+        }
+    }
+
     void close() {
+        queued.forEach(PendingSubscribe::cancelTimeout);
+        queued.clear();
         subscriptions.values().forEach(this::end);
         subscriptions.clear();
         while (!unanswered.isEmpty()) {

@@ -132,9 +132,10 @@ final class SubscriptionState {
         session.call(
                 () -> group.join(joining, GroupName.orderOf(filter, order)),
                 joined -> {
-                    if (ended) {
+                    if (ended || session.hasInputEnded()) {
                         joining.stop();
-                    } else {
+                    }
+                    if (!ended) {
                         share = joining;
                         joining.grant(wanted);
                         session.node.meters().subscriptions.up();

@@ -66,9 +66,19 @@ public final class WillPublisher {
         due.listen(will -> PortCall.execute(loop, () -> publishDue(will, loop)));
     }
 
-    /** Publishes the will of a connection that has just ended here, or was just taken over [MQTT-3.1.2-8]. */
+    /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
     CompletionStage<Void> publishEnded(DueWill will, EventExecutor loop) {
-        return publish(will, !nodes.isLeaseSure(), loop); // with a valid lease, no other node can have published it
+        return publishEnded(will, CompletableFuture.completedStage(null), loop);
+    }
+
+    /**
+     * Publishes the will of a connection that is taken over.
+     *
+     * @param closed completes when the connection is closed; until then it may discard the will. Never fails
+     */
+    CompletionStage<Void> publishEnded(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
+        // with a valid lease, no other node can have published it
+        return publish(will, closed.thenApply(done -> !nodes.isLeaseSure()), loop);
     }
 
     /**
@@ -92,11 +102,11 @@ public final class WillPublisher {
 
     /** Publishes a will that another node may have published. */
     void publishDue(DueWill will, EventExecutor loop) {
-        CompletionStage<Void> unused = publish(will, true, loop);
+        CompletionStage<Void> unused = publish(will, CompletableFuture.completedStage(true), loop);
     }
 
     /** Completes when the will is stored, or can never be, and that is reported. Concurrent calls share one attempt. */
-    private CompletionStage<Void> publish(DueWill will, boolean mayBeStored, EventExecutor loop) {
+    private CompletionStage<Void> publish(DueWill will, CompletionStage<Boolean> mayBeStored, EventExecutor loop) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> stored = new CompletableFuture<>();
         addUnstored(will.claim().client(), stored); // before other threads see the will in the next map
@@ -108,7 +118,8 @@ public final class WillPublisher {
         CompletionStage<Void> unused = pendingWrites
                 .add(
                         "will of " + will.claim().client(),
-                        () -> store(will, mayBeStored, loop)
+                        () -> mayBeStored
+                                .thenCompose(repeated -> store(will, repeated, loop))
                                 .whenComplete((nothing, fault) -> stored.complete(null))
                                 // otherwise it would be published again after the death of this node
                                 .thenCompose(nothing ->

@@ -360,6 +360,105 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aRetainedMessageBeforeTheDisconnectOfACleanSessionIsKeptIfTheClientReturnsAtOnce() {
+        TestClient device = gateway.connect(device(CLEAN));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "b", 1), retainOnce(0, 7, "kept"), publish("b", "next", 1, 8), disconnect());
+        gateway.open().send(device(CLEAN));
+        open(fakes.routeAdds);
+        assertThat(stored()).containsExactly("kept", "next");
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
+    }
+
+    @Test
+    void aDisconnectEndsTheSessionIfTheClientReturnsAtOnce() {
+        TestClient device = gateway.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+        fakes.routeAdds.shut();
+        device.send(
+                Bytes5.subscribe(1, "a", 1),
+                Bytes5.publish("b", "last", 1, 2),
+                Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        TestClient back = gateway.open();
+        back.send(device(PERSISTENT));
+        open(fakes.routeAdds);
+        assertThat(back.received()).containsExactly("CONNACK 0");
+        assertThat(filtersOfDevice()).isEmpty();
+        assertThat(stored()).containsExactly("last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDisconnectThatEndsTheSessionKeepsAMessageOfQos2(boolean isBehindASubscribe) {
+        TestClient device = gateway.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)));
+        fakes.writes.shut();
+        if (isBehindASubscribe) {
+            device.send(Bytes5.subscribe(1, "a", 1));
+        }
+        device.send(Bytes5.publish("b", "last", 2, 2), Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        open(fakes.writes);
+        assertThat(stored()).containsExactly("last");
+        assertThat(fakes.metadata.expirySeconds(new ClientId("device"))).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWorkerGetsNoJobsWhileItsDisconnectWaits(boolean joinsLate) {
+        client.subscribe("$share/g/jobs", 0);
+        TestClient device = gateway.connect(device(PERSISTENT));
+        if (joinsLate) {
+            device.send(subscribe(1, "b", 0));
+        } else {
+            device.subscribe("$share/g/jobs", 0);
+        }
+        fakes.puts.shut();
+        fakes.writes.shut();
+        if (joinsLate) {
+            device.send(subscribe(2, "$share/g/jobs", 0), disconnect());
+        } else {
+            device.send(retain("b", "result"), unsubscribe(2, "$share/g/jobs"), disconnect());
+        }
+        IntStream.range(0, 4).forEach(i -> gateway.store("jobs", "m" + i, 0));
+        assertThat(device.isOpen()).isTrue();
+        assertThat(client.payloads()).containsExactly("m0", "m1", "m2", "m3");
+        open(fakes.puts);
+        open(fakes.writes);
+        assertThat(device.isOpen()).isFalse();
+    }
+
+    @Test
+    void aSubscribeBehindAStuckPublishClosesTheConnectionAtItsDeadline() {
+        fakes.appends.shut();
+        client.send(publish("a", "stuck", 2, 7), subscribe(1, "b", 0));
+        passMetadataTimeouts(4);
+        assertThat(client.isOpen()).isTrue();
+        passMetadataTimeouts(1);
+        assertThat(client.isOpen()).isFalse();
+        assertThat(gateway.count("mqtt_disconnects", "reason", "subscribe_failed"))
+                .isOne();
+        open(fakes.appends);
+    }
+
+    @Test
+    void theDeadlineOfAWaitingSubscribeEndsWithItsSuback() {
+        fakes.appends.shut();
+        client.send(publish("a", "slow", 1, 7), subscribe(1, "b", 0));
+        passMetadataTimeouts(2);
+        open(fakes.appends);
+        passMetadataTimeouts(5);
+        assertThat(client.received()).containsExactly("PUBACK 7", "SUBACK 1 [0]");
+        assertThat(client.isOpen()).isTrue();
+    }
+
+    private void passMetadataTimeouts(int count) {
+        for (int i = 0; i < count; i++) {
+            gateway.pass(ConnectSettings.builder().build().metadataTimeout());
+        }
+    }
+
+    @Test
     void packetsBeforeABrokenConnectionTakeEffectBeforeTheWill() {
         TestClient device = gateway.connect(device(PERSISTENT | WILL));
         device.subscribe("old", 1);
