@@ -83,7 +83,7 @@ final class Link {
                 return false;
             }
             if (canAcknowledgeQuickly) { // mosquitto uses Nagle's algorithm, and would wait 40 ms for each second
-                                         // packet
+                // packet
                 channel.setOption(ExtendedSocketOptions.TCP_QUICKACK, true);
             }
         } catch (IOException reset) {
