@@ -118,6 +118,10 @@ final class ChangeBatch {
         waiters.addAll(later.waiters);
     }
 
+    boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
     boolean isEmpty() {
         return subscriptions.isEmpty() && progress.isEmpty() && sent.isEmpty() && received.isEmpty();
     }

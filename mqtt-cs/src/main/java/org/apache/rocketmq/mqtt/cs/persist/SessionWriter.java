@@ -172,7 +172,15 @@ public final class SessionWriter {
     }
 
     void writeNow() {
-        if (closed || writing || waitingForRetry || next.isEmpty()) {
+        if (closed || writing || waitingForRetry) {
+            return;
+        }
+        if (next.isEmpty()) {
+            if (next.hasWaiters()) { // its changes have cancelled each other: a message was sent and acknowledged
+                ChangeBatch empty = next;
+                next = new ChangeBatch();
+                empty.written();
+            }
             return;
         }
         writing = true;

@@ -283,6 +283,26 @@ final class PacketOrderTest {
     }
 
     @Test
+    void anUnsubscribeIsAnsweredIfTheChangesBeforeItCancelEachOther() {
+        client.send(frame(0x33, text("a"), new byte[] {0, 1}, utf8("kept")));
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.send(subscribe(1, "a", 1), subscribe(2, "b", 1));
+        device.send(pubAck(1));
+        fakes.writes.shut();
+        device.send(unsubscribe(3, "b"));
+        fakes.writes.carryOut(0);
+        gateway.run();
+        gateway.store("a", "m", 1);
+        device.send(pubAck(2));
+        gateway.pass(Duration.ofSeconds(1)); // this write stays open
+        device.send(subscribe(4, "a", 1));
+        device.send(unsubscribe(5, "x"));
+        device.send(pubAck(3));
+        open(fakes.writes);
+        assertThat(device.received()).contains("UNSUBACK 5");
+    }
+
+    @Test
     void aPubrelBehindItsPublishIsAnsweredAfterIt() {
         fakes.appends.shut();
         client.send(publish("a", "1", 2, 7), pubRel(7), publish("a", "2", 2, 7), pubRel(7));
