@@ -46,6 +46,7 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
     private static final int COMPLETED = 7;
     private static final int RECEIVED = 8;
     private static final int FORGOTTEN = 9;
+    private static final int EXPIRES_AFTER = 10;
 
     /** The changes, if they belong to the claim with the given epoch. */
     List<SessionChange> of(long fencedEpoch) {
@@ -114,6 +115,9 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
         } else if (change instanceof SessionChange.Forgotten forgotten) {
             out.writeByte(FORGOTTEN);
             out.writeShort(forgotten.packetId());
+        } else if (change instanceof SessionChange.ExpiresAfter expiry) {
+            out.writeByte(EXPIRES_AFTER);
+            out.writeLong(expiry.seconds());
         } else {
             throw new IllegalArgumentException(change + " (expected: a change that a later claim may write)");
         }
@@ -177,6 +181,7 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
             case RELEASED -> new SessionChange.Released(in.readUnsignedShort());
             case COMPLETED -> new SessionChange.Completed(in.readUnsignedShort());
             case RECEIVED -> new SessionChange.Received(in.readUnsignedShort(), CallFormat.text(in));
+            case EXPIRES_AFTER -> new SessionChange.ExpiresAfter(in.readLong());
             case FORGOTTEN -> new SessionChange.Forgotten(in.readUnsignedShort());
             default -> throw new IllegalArgumentException("change: " + tag + " (expected: 1.." + FORGOTTEN + ")");
         };

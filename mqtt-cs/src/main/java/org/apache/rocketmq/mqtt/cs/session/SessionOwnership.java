@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
@@ -34,6 +36,8 @@ public final class SessionOwnership {
 
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final CompletionStage<List<SessionChange>> NO_CHANGES = CompletableFuture.completedStage(List.of());
+
+    private static final SessionChange SESSION_ENDS = new SessionChange.ExpiresAfter(0);
 
     private final NodeServices node;
     private final UnwrittenChanges unwritten;
@@ -150,10 +154,36 @@ public final class SessionOwnership {
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
-                        onDone.accept(new Owned(claimed, last));
+                        onDone.accept(last.contains(SESSION_ENDS) ? emptied(claimed) : new Owned(claimed, last));
                     }
                 },
                 fault -> failed(fault, onFailure));
+    }
+
+    /** The last connection has ended the session with its DISCONNECT, but this claim was faster [MQTT5-3.1.2-23]. */
+    private Owned emptied(Claimed claimed) {
+        LightQueues queues = node.ports().queues();
+        SessionState state = claimed.state();
+        List<SessionChange> changes = new ArrayList<>();
+        state.subscriptions()
+                .keySet()
+                .forEach(filter -> changes.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
+        state.inflight().forEach(sent -> changes.add(new SessionChange.Completed(sent.packetId())));
+        state.received().keySet().forEach(packetId -> changes.add(new SessionChange.Forgotten(packetId)));
+        for (QueueName queue : state.after(changes).positions().keySet()) { // the direct queue and the retry queue
+            queues.recentPoint()
+                    .marks()
+                    .forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark)));
+        }
+        return new Owned(
+                new Claimed(
+                        claimed.claim(),
+                        false,
+                        state,
+                        claimed.overtaken(),
+                        claimed.previousNode(),
+                        claimed.fencedEpoch()),
+                changes);
     }
 
     /**
@@ -251,7 +281,8 @@ public final class SessionOwnership {
         if (isStored || !disconnected) { // the client may send its messages again
             registered.permit.end();
         }
-        unwritten.closed(held, changes);
+        boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
+        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : changes);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
             unwritten.ended(held, loop);

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client ends its session with DISCONNECT, and its next claim reaches the metadata first. */
+final class EndedSessionTest {
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway here = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestGateway there =
+            new TestGateway(fakes, fakes.ports(fakes.cluster.join("there")), ConnectSettings.builder());
+
+    @AfterEach
+    void releasesAllResources() {
+        here.close();
+        there.close();
+    }
+
+    private void settle() {
+        for (int i = 0; i < 3; i++) {
+            here.pass(Duration.ofMillis(100));
+            there.pass(Duration.ofMillis(100));
+        }
+    }
+
+    private TestClient resume(TestGateway gateway) {
+        TestClient client = gateway.open();
+        client.send(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("device")));
+        settle();
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startsWithoutTheSession(boolean isElsewhere) {
+        TestClient device = here.open();
+        device.send(Bytes5.resume("device", Bytes5.sessionExpiry(60)), Bytes5.subscribe(1, "a", 1));
+        here.store("a", "in-flight", 1);
+        here.pass(Duration.ofSeconds(2));
+        fakes.releases.shut();
+        device.send(Bytes5.disconnect(0, Bytes5.sessionExpiry(0)));
+        here.store("a", "waiting", 1);
+        if (isElsewhere) {
+            fakes.metadata.claimedElsewhere(new ClientId("device"), "here");
+        }
+        TestGateway next = isElsewhere ? there : here;
+        TestClient back = resume(next);
+        fakes.releases.open();
+        next.store("a", "later", 1);
+        assertThat(back.received()).containsExactly("CONNACK 0");
+
+        back.drop();
+        settle();
+        TestClient again = resume(next);
+        assertThat(again.received()).containsExactly("CONNACK 0 present");
+        again.drop();
+        settle();
+    }
+}
