@@ -380,6 +380,15 @@ public final class MetaMember implements AutoCloseable {
             }
         }
         scheduler.close();
-        LimitedClose.close(server, CLOSE_PATIENCE);
+        LimitedClose.close(this::closeServer, CLOSE_PATIENCE);
+    }
+
+    /** Ratis would close its log first, and can hang if an entry arrives meanwhile. */
+    private void closeServer() throws IOException {
+        try {
+            server.getServerRpc().close();
+        } finally {
+            server.close();
+        }
     }
 }
