@@ -50,6 +50,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <picocli.version>4.7.7</picocli.version>
     <gson.version>2.15.0</gson.version>
     <error-prone-annotations.version>2.52.0</error-prone-annotations.version><!-- what guava asks for -->
     <guava.version>33.8.0-jre</guava.version>
@@ -380,6 +381,11 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

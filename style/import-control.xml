@@ -89,6 +89,7 @@
     <allow pkg="org.apache.rocketmq.mqtt.api"/>
     <allow pkg="io.netty"/>
     <allow pkg="com.google.gson"/>
+    <allow pkg="picocli"/>
   </subpackage>
 
   <!-- A RocketMQ name server and broker in one JVM: RocketMQ's server side, nothing of the gateway. -->
@@ -109,6 +110,7 @@
     <allow pkg="org.apache.rocketmq.mqtt.launcher"/>
     <allow pkg="org.springframework"/>
     <allow pkg="io.micrometer"/>
+    <allow pkg="picocli"/>
     <allow pkg="ch.qos.logback"/>
 
     <!-- How many files the process may open. -->
