@@ -20,17 +20,17 @@ public final class PortCall {
     private PortCall() {}
 
     /**
-     * Calls a port and runs one of the callbacks on the channel's event loop. If the result is available at once, the
+     * Calls a port and runs one of the callbacks on the owner's event loop. If the result is available at once, the
      * callback runs before this method returns, so the caller must update its own state first. An exception from the
-     * port counts as a failed result. An exception from a callback goes to the channel's pipeline. If the event loop
+     * port counts as a failed result. An exception from a callback goes to {@link SessionOwner#fail}. If the event loop
      * has ended, no callback runs.
      */
     public static <T> void call(
-            Channel channel,
+            SessionOwner owner,
             Supplier<CompletionStage<T>> call,
             Consumer<? super T> onSuccess,
             Consumer<Throwable> onFailure) {
-        EventExecutor loop = channel.eventLoop();
+        EventExecutor loop = owner.executor();
         assert loop.inEventLoop();
         invoke(call).whenComplete((value, fault) -> {
             Runnable answer = () -> {
@@ -41,11 +41,25 @@ public final class PortCall {
                 }
             };
             if (loop.inEventLoop()) {
-                run(answer, channel);
+                run(answer, owner);
             } else {
-                execute(loop, () -> run(answer, channel));
+                execute(loop, () -> run(answer, owner));
             }
         });
+    }
+
+    /** Calls a port for a connection. An exception from a callback goes to its pipeline. */
+    public static <T> void call(
+            Channel channel,
+            Supplier<CompletionStage<T>> call,
+            Consumer<? super T> onSuccess,
+            Consumer<Throwable> onFailure) {
+        call(new ChannelOwner(channel), call, onSuccess, onFailure);
+    }
+
+    /** Runs a task for a connection. An exception goes to its pipeline. */
+    public static void run(Runnable task, Channel channel) {
+        run(task, new ChannelOwner(channel));
     }
 
     /** Calls a port. An exception from the port becomes a failed stage. */
@@ -63,11 +77,11 @@ public final class PortCall {
     }
 
     /** Runs a task for one session. An exception, a bug in the gateway, ends this session alone. */
-    public static void run(Runnable task, Channel channel) {
+    public static void run(Runnable task, SessionOwner owner) {
         try {
             task.run();
         } catch (RuntimeException e) {
-            channel.pipeline().fireExceptionCaught(e);
+            owner.fail(e);
         }
     }
 

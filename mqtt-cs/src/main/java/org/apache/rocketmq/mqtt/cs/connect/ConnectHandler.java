@@ -19,6 +19,9 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -35,7 +38,6 @@ import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters.Result;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.apache.rocketmq.mqtt.cs.session.ConnectedClient;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionEvent;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SessionHandler;
@@ -275,7 +277,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         setTimeout(Math.min(left, longest));
         SessionOwnership requested = new SessionOwnership(
                 loop,
-                channel,
+                new ChannelOwner(channel),
                 person.client(),
                 connect.cleanSession(),
                 properties.expirySeconds(connect),
@@ -372,9 +374,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ConnectionEvent.TAKEN_OVER || event == ConnectionEvent.LEASE_LOST) {
+        if (event == EndRequest.TAKEN_OVER || event == EndRequest.LEASE_LOST) {
             end(Result.OVERTAKEN, "the client has connected again");
-        } else if (event == ConnectionEvent.STOP) {
+        } else if (event == EndRequest.STOP) {
             end(Result.SHUTDOWN, "the gateway stops");
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             end(Result.CONNECTION_LOST, "");

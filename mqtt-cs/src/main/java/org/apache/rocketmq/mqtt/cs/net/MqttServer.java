@@ -26,11 +26,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionEvent;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
@@ -225,7 +225,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private static void sendStop(Channel channel) {
-        channel.pipeline().fireUserEventTriggered(ConnectionEvent.STOP);
+        channel.pipeline().fireUserEventTriggered(EndRequest.STOP);
     }
 
     private void awaitPendingWrites(long deadline) {

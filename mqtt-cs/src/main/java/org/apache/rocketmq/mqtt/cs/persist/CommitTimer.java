@@ -7,8 +7,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
 /**
  * Writes the changes of the persistent sessions of one event loop, all sessions together, once per commit interval. The
@@ -19,7 +23,7 @@ public final class CommitTimer implements Runnable {
     final SessionStore store;
     final EventExecutor loop;
     final ConnectSettings settings;
-    private final Set<SessionWriter> waiting = new LinkedHashSet<>();
+    private final Set<BatchWriter> waiting = new LinkedHashSet<>();
 
     public CommitTimer(SessionStore store, EventExecutor loop, ConnectSettings settings) {
         this.store = store;
@@ -27,8 +31,19 @@ public final class CommitTimer implements Runnable {
         this.settings = settings;
     }
 
+    /**
+     * Begins to write the session of a claim.
+     *
+     * @param unwritten changes that the client's last connection could not write
+     * @param onRefused called once, when the store refuses a write and this session can write nothing more
+     */
+    public SessionWriter open(
+            Claim claim, SessionOwner owner, List<SessionChange> unwritten, Consumer<Throwable> onRefused) {
+        return new BatchWriter(this, claim, owner, unwritten, onRefused);
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
-    void schedule(SessionWriter writer) {
+    void schedule(BatchWriter writer) {
         assert loop.inEventLoop();
         if (waiting.add(writer) && waiting.size() == 1 && !loop.isShuttingDown()) {
             loop.schedule(this, settings.commitInterval().toNanos(), TimeUnit.NANOSECONDS);
@@ -37,8 +52,8 @@ public final class CommitTimer implements Runnable {
 
     @Override
     public void run() {
-        List<SessionWriter> due = new ArrayList<>(waiting);
+        List<BatchWriter> due = new ArrayList<>(waiting);
         waiting.clear();
-        due.forEach(SessionWriter::writeNow);
+        due.forEach(BatchWriter::writeNow);
     }
 }

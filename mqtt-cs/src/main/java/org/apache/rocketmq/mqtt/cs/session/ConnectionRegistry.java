@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.channel.Channel;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,7 @@ public final class ConnectionRegistry {
     /** The registration of one connection. */
     static final class ConnectionSlot {
         private final Claim claim;
-        private final Channel channel;
+        private final SessionOwner owner;
         final long connectedAtMillis = System.currentTimeMillis();
         final PublishPermit permit = new PublishPermit();
         /** Completes, on any thread, when all older connections of the client are closed. */
@@ -49,11 +51,11 @@ public final class ConnectionRegistry {
 
         private ConnectionSlot(
                 Claim claim,
-                Channel channel,
+                SessionOwner owner,
                 @Nullable ConnectionSlot previous,
                 CompletionStage<Void> closedElsewhere) {
             this.claim = claim;
-            this.channel = channel;
+            this.owner = owner;
             this.othersClosed =
                     previous == null ? closedElsewhere : previous.closed.thenCompose(done -> closedElsewhere);
         }
@@ -62,20 +64,27 @@ public final class ConnectionRegistry {
             return claim;
         }
 
-        Channel channel() {
-            return channel;
+        SessionOwner owner() {
+            return owner;
+        }
+
+        /** The address of the client; empty for a shared group. */
+        String address() {
+            return owner instanceof ChannelOwner connection
+                    ? ConnectionOrigin.of(connection.channel()).address()
+                    : "";
         }
 
         private void takenOver(Successor by) {
             if (successor == null) {
                 successor = by;
             }
-            disconnect(ConnectionEvent.TAKEN_OVER);
+            disconnect(EndRequest.TAKEN_OVER);
         }
 
-        private void disconnect(ConnectionEvent why) {
+        private void disconnect(EndRequest why) {
             permit.end();
-            channel.pipeline().fireUserEventTriggered(why);
+            owner.end(why);
         }
     }
 
@@ -103,7 +112,7 @@ public final class ConnectionRegistry {
      * @return null if the client has a newer connection, here or elsewhere
      */
     @Nullable
-    ConnectionSlot register(Claim claim, Channel channel, CompletionStage<Void> closedElsewhere) {
+    ConnectionSlot register(Claim claim, SessionOwner owner, CompletionStage<Void> closedElsewhere) {
         ClientId client = claim.client();
         ConnectionSlot previous;
         ConnectionSlot slot;
@@ -112,10 +121,10 @@ public final class ConnectionRegistry {
             if (previous != null && previous.claim.epoch() >= claim.epoch()) {
                 return null;
             }
-            slot = new ConnectionSlot(claim, channel, previous, closedElsewhere);
+            slot = new ConnectionSlot(claim, owner, previous, closedElsewhere);
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         if (previous != null) {
-            previous.takenOver(new Successor("", ConnectionOrigin.of(channel).address()));
+            previous.takenOver(new Successor("", slot.address()));
         }
         refuseOlder(claim);
         PendingClaims others = pendingClaims.get(client);
@@ -142,7 +151,7 @@ public final class ConnectionRegistry {
     /** This node has lost its lease, and all its claims with it. */
     public void disconnectAll() {
         pendingClaims.replaceAll((client, all) -> new PendingClaims(all.count, Long.MAX_VALUE));
-        slots.values().forEach(slot -> slot.disconnect(ConnectionEvent.LEASE_LOST));
+        slots.values().forEach(slot -> slot.disconnect(EndRequest.LEASE_LOST));
     }
 
     /**

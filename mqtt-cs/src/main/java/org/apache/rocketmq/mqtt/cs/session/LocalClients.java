@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
@@ -176,10 +177,7 @@ public final class LocalClients implements ConnectedClients {
         if (slot == null) {
             return false;
         }
-        slot.channel()
-                .pipeline()
-                .fireUserEventTriggered(
-                        publishesWill ? ConnectionEvent.DISMISSED : ConnectionEvent.DISMISSED_WITHOUT_WILL);
+        slot.owner().end(publishesWill ? EndRequest.DISMISSED : EndRequest.DISMISSED_WITHOUT_WILL);
         return true;
     }
 
@@ -194,9 +192,7 @@ public final class LocalClients implements ConnectedClients {
             return;
         }
         long batch = Math.max(1, node.settings().drainPerSecond() * DRAIN_PAUSE_MILLIS / 1_000);
-        node.registry().all().stream()
-                .limit(batch)
-                .forEach(slot -> slot.channel().pipeline().fireUserEventTriggered(ConnectionEvent.STOP));
+        node.registry().all().stream().limit(batch).forEach(slot -> slot.owner().end(EndRequest.STOP));
         Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DRAIN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -30,7 +30,6 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Gauge;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.event.ClientAddresses;
 import org.apache.rocketmq.mqtt.cs.event.DeadLetterReporter;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -65,7 +64,7 @@ final class SessionEvents {
 
     private String addressOf(ClientId client) {
         ConnectionSlot slot = registry.find(client);
-        return slot == null ? "" : ConnectionOrigin.of(slot.channel()).address();
+        return slot == null ? "" : slot.address();
     }
 
     void connected(SessionHandler session) {

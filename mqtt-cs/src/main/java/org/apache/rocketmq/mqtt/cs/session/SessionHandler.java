@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -113,7 +114,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         this.inbound = inbound;
         this.ownership = ownership;
         this.writer = client.isStored()
-                ? new SessionWriter(loop.commits(), claim, channel, owned.unwritten(), this::writeRefused)
+                ? loop.commits().open(claim, ownership.owner(), owned.unwritten(), this::writeRefused)
                 : null;
         this.requests = new PendingRequests(
                 inbound,
@@ -368,12 +369,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
 
     /** Calls a port. One of the callbacks runs on the event loop, even if the session has ended meanwhile. */
     <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
-        PortCall.call(channel, port, onSuccess, onFailure);
+        PortCall.call(ownership.owner(), port, onSuccess, onFailure);
     }
 
     /** Runs a task later on the event loop, even if the session has ended meanwhile, unless the task is cancelled. */
     Future<?> schedule(Runnable task, Duration delay) {
-        return loop.executor().schedule(() -> PortCall.run(task, channel), delay.toNanos(), TimeUnit.NANOSECONDS);
+        return loop.executor()
+                .schedule(() -> PortCall.run(task, ownership.owner()), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Reads no further packets, and closes when all requests are answered: the client may not send them again. */
@@ -424,14 +426,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ConnectionEvent.STOP) {
+        if (event == EndRequest.STOP) {
             closeAfterAcks(DisconnectReason.SHUTDOWN, "");
-        } else if (event == ConnectionEvent.TAKEN_OVER) {
+        } else if (event == EndRequest.TAKEN_OVER) {
             closeAfterAcks(ownership.takeoverReason(), ""); // [MQTT-3.1.4-2]
-        } else if (event == ConnectionEvent.LEASE_LOST) {
+        } else if (event == EndRequest.LEASE_LOST) {
             close(DisconnectReason.LEASE_LOST, "");
-        } else if (event instanceof ConnectionEvent dismissed) {
-            closeAfterAcks(dismissed.reason, "");
+        } else if (event == EndRequest.DISMISSED) {
+            closeAfterAcks(DisconnectReason.DISMISSED, "");
+        } else if (event == EndRequest.DISMISSED_WITHOUT_WILL) {
+            closeAfterAcks(DisconnectReason.DISMISSED_WITHOUT_WILL, "");
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ public final class SessionOwnership {
     private final UnwrittenChanges unwritten;
     private final EventExecutor loop;
     private final SessionStore sessions;
-    private final Channel channel;
+    private final SessionOwner owner;
     private final ClientId client;
     final boolean cleanStart;
     final long expirySeconds;
@@ -59,7 +59,7 @@ public final class SessionOwnership {
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
     public SessionOwnership(
             EventLoopServices loop,
-            Channel channel,
+            SessionOwner owner,
             ClientId client,
             boolean cleanStart,
             long expirySeconds,
@@ -68,7 +68,7 @@ public final class SessionOwnership {
         this.unwritten = node.takeovers().unwritten;
         this.loop = loop.executor();
         this.sessions = node.ports().sessions();
-        this.channel = channel;
+        this.owner = owner;
         this.client = client;
         this.cleanStart = cleanStart;
         this.expirySeconds = expirySeconds;
@@ -93,7 +93,7 @@ public final class SessionOwnership {
         node.registry().claimRequested(client);
         CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart);
         PortCall.call(
-                channel,
+                owner,
                 () -> sessions.claim(new ClaimRequest(
                         client,
                         cleanStart,
@@ -133,8 +133,7 @@ public final class SessionOwnership {
             releaseUnused(claimed.claim());
             return;
         }
-        ConnectionSlot registered =
-                node.registry().register(claimed.claim(), channel, elsewhere.thenAccept(last -> {}));
+        ConnectionSlot registered = node.registry().register(claimed.claim(), owner, elsewhere.thenAccept(last -> {}));
         if (registered == null) {
             publishWillOfLastConnection(claimed, elsewhere);
             onDone.accept(null);
@@ -143,7 +142,7 @@ public final class SessionOwnership {
         slot = registered;
         CompletionStage<List<SessionChange>> changes = inherited;
         PortCall.call(
-                channel,
+                owner,
                 () -> registered.othersClosed.thenCompose(closed -> {
                     publishWillOfLastConnection(claimed, elsewhere);
                     // the will must be stored before the messages that the client publishes now
@@ -210,7 +209,7 @@ public final class SessionOwnership {
 
     /** Gives the client up before a session has started. May be called again. */
     public void cancel() {
-        assert channel.eventLoop().inEventLoop();
+        assert loop.inEventLoop();
         if (ended) {
             return;
         }
@@ -235,6 +234,10 @@ public final class SessionOwnership {
                     unwritten.closed(held, last);
                     return release(held, last);
                 }));
+    }
+
+    public SessionOwner owner() {
+        return owner;
     }
 
     boolean hasWill() {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,10 @@ final class SessionSurvey {
 
     /** The session of a registered connection; null while the client is not accepted. Any thread. */
     static @Nullable Surveyed of(@Nullable ConnectionSlot slot) {
-        if (slot == null) {
+        if (slot == null || !(slot.owner() instanceof ChannelOwner connection)) {
             return null;
         }
-        SessionHandler session = slot.channel().pipeline().get(SessionHandler.class);
+        SessionHandler session = connection.channel().pipeline().get(SessionHandler.class);
         return session == null ? null : new Surveyed(slot, session);
     }
 
@@ -83,7 +84,7 @@ final class SessionSurvey {
         private void readSome() {
             for (int i = 0; i < SESSIONS_PER_TASK && sessions.hasNext(); i++) {
                 Surveyed each = sessions.next();
-                T result = each.slot.channel().isActive() ? read.apply(each) : null;
+                T result = each.session.channel.isActive() ? read.apply(each) : null;
                 if (result != null) {
                     results.add(result);
                 }

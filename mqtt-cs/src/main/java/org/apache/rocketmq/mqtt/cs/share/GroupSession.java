@@ -24,13 +24,14 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionEvent;
 import org.apache.rocketmq.mqtt.cs.session.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership;
@@ -94,7 +95,12 @@ final class GroupSession extends ChannelDuplexHandler {
         this.queues = loop.node().ports().queues();
         this.queue = queues.queueOf(name.filter());
         this.ownership = new SessionOwnership(
-                loop, channel, name.session(), false, longestExpiry(loop.node().settings()), null);
+                loop,
+                new ChannelOwner(channel),
+                name.session(),
+                false,
+                longestExpiry(loop.node().settings()),
+                null);
     }
 
     /** If this gateway fails, it cannot choose how long the group is kept. */
@@ -127,7 +133,7 @@ final class GroupSession extends ChannelDuplexHandler {
         SessionState stored = owned.claimed().state().after(owned.unwritten());
         List<SessionChange> first = firstChanges(stored);
         SessionState state = stored.after(first);
-        SessionWriter opened = new SessionWriter(loop.commits(), claim, channel, owned.unwritten(), this::failed);
+        SessionWriter opened = loop.commits().open(claim, ownership.owner(), owned.unwritten(), this::failed);
         SessionDelivery started = SessionDelivery.ofGroup(loop.delivery(), channel, claim, opened, MAX_IN_FLIGHT);
         first.forEach(opened::add);
         writer = opened;
@@ -289,9 +295,9 @@ final class GroupSession extends ChannelDuplexHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ConnectionEvent.TAKEN_OVER) {
+        if (event == EndRequest.TAKEN_OVER) {
             end(DisconnectReason.TAKEN_OVER, "another gateway has the group");
-        } else if (event == ConnectionEvent.LEASE_LOST) {
+        } else if (event == EndRequest.LEASE_LOST) {
             end(DisconnectReason.LEASE_LOST, "another gateway may have the group");
         }
     }

@@ -15,8 +15,8 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.connect.ConnectionOrigin;
 
 /**
  * Reads the header of the PROXY protocol, version 1 or 2, in which a load balancer names the client's address, then

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
@@ -60,15 +61,18 @@ final class SessionWriterTest {
     /** A session that has sent two messages ahead and has committed since. */
     private SessionWriter committed(SessionStore store) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        SessionWriter writer = new SessionWriter(
-                new CommitTimer(
-                        store, channel.eventLoop(), ConnectSettings.builder().build()),
-                store.claim(CLIENT, false, null).toCompletableFuture().join().claim(),
-                channel,
-                List.of(),
-                fault -> {
-                    throw new AssertionError(fault);
-                });
+        SessionWriter writer = new CommitTimer(
+                        store, channel.eventLoop(), ConnectSettings.builder().build())
+                .open(
+                        store.claim(CLIENT, false, null)
+                                .toCompletableFuture()
+                                .join()
+                                .claim(),
+                        new ChannelOwner(channel),
+                        List.of(),
+                        fault -> {
+                            throw new AssertionError(fault);
+                        });
         writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
         assertThat(writer.flush()).isCompleted();
         return writer;

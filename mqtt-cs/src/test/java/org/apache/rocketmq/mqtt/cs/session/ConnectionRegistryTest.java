@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -26,11 +28,12 @@ final class ConnectionRegistryTest {
         EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter() {
             @Override
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-                assertThat(event).isEqualTo(ConnectionEvent.TAKEN_OVER);
+                assertThat(event).isEqualTo(EndRequest.TAKEN_OVER);
                 sentAway.add(name);
             }
         });
-        return registry.register(new Claim(CLIENT, epoch), channel, CompletableFuture.completedStage(null));
+        return registry.register(
+                new Claim(CLIENT, epoch), new ChannelOwner(channel), CompletableFuture.completedStage(null));
     }
 
     private ConnectionSlot registered(String name, long epoch) {

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -200,7 +201,7 @@ final class ReconnectTest {
     @Test
     void gatewayThatStopsStoresTheLastAcknowledgementBeforeItCloses() {
         fakes.writes.shut();
-        first.fire(ConnectionEvent.STOP);
+        first.fire(EndRequest.STOP);
         first.send(pubAck(2));
         assertThat(first.isOpen()).isTrue();
 
@@ -215,7 +216,7 @@ final class ReconnectTest {
 
     @ParameterizedTest
     @EnumSource(names = {"STOP", "DISMISSED"})
-    void gatewayClosesWithoutTheAcknowledgementAfterATime(ConnectionEvent event) {
+    void gatewayClosesWithoutTheAcknowledgementAfterATime(EndRequest event) {
         first.fire(event);
         assertThat(first.isOpen()).isTrue();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.connect;
+package org.apache.rocketmq.mqtt.cs;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;

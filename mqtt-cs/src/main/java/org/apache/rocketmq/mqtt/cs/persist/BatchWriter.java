@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.persist;
+
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the changes of one persistent session to the session store, in their order: one write at a time, and later
+ * changes wait for the next. A write is retried while the store is unavailable. If the store refuses it, another
+ * connection owns the client. Event loop only; ends with the session.
+ */
+final class BatchWriter implements SessionWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
+
+    private final CommitTimer timer;
+    private final Claim claim;
+    private final SessionOwner owner;
+    private final Consumer<Throwable> onRefused;
+    private ChangeBatch next = new ChangeBatch();
+    private ChangeBatch current = new ChangeBatch();
+    /** Packet ids of messages that were not taken from their shared group. */
+    private final Set<Integer> notTaken = new HashSet<>(0);
+
+    /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
+    private final Set<QueueProgress> used = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+    private boolean writing;
+    private boolean waitingForRetry;
+    private boolean closed;
+    private long retryMillis;
+
+    BatchWriter(
+            CommitTimer timer,
+            Claim claim,
+            SessionOwner owner,
+            List<SessionChange> unwritten,
+            Consumer<Throwable> onRefused) {
+        this.timer = timer;
+        this.claim = claim;
+        this.owner = owner;
+        this.onRefused = onRefused;
+        this.retryMillis = timer.settings.retryMin().toMillis();
+        unwritten.forEach(next::addInherited);
+        if (!unwritten.isEmpty()) {
+            timer.schedule(this);
+        }
+    }
+
+    @Override
+    public boolean isStored() {
+        return true;
+    }
+
+    @Override
+    public void add(SessionChange change) {
+        if (change instanceof SessionChange.Unsubscribed unsubscribed) {
+            used.removeIf(one -> one.queue().equals(unsubscribed.queue()));
+        }
+        next.add(change);
+        timer.schedule(this);
+    }
+
+    @Override
+    public void queueStarted(QueueName queue, StartPoint from) {
+        from.marks().forEach((broker, mark) -> add(new SessionChange.Moved(queue, broker, mark)));
+    }
+
+    @Override
+    public void progressed(QueueProgress progress) {
+        used.add(progress);
+        next.addProgress(progress);
+        timer.schedule(this);
+    }
+
+    /**
+     * Adds the messages that were sent beyond the positions. Commits leave them out: the positions pass them a moment
+     * later, unless the session ends.
+     */
+    private void addSentAhead() {
+        if (timer.store.storesSentAhead()) {
+            for (QueueProgress one : used) {
+                List<Long> places = one.sentAhead();
+                if (!places.isEmpty()) {
+                    next.add(new SessionChange.SentAhead(one.queue(), one.broker(), places));
+                    next.addProgress(one);
+                }
+            }
+        }
+        used.clear();
+    }
+
+    @Override
+    public CompletionStage<Void> flushAll() {
+        addSentAhead();
+        return flush();
+    }
+
+    @Override
+    public void flush(Runnable onStored) {
+        CompletionStage<Void> unused = flush().thenRun(() -> PortCall.run(onStored, owner));
+    }
+
+    @Override
+    public CompletionStage<Void> flush() {
+        return flushWith(this::writeNow);
+    }
+
+    @Override
+    public CompletionStage<Void> flushSoon() {
+        return flushWith(() -> PortCall.execute(timer.loop, this::writeNow));
+    }
+
+    private CompletionStage<Void> flushWith(Runnable write) {
+        assert timer.loop.inEventLoop();
+        if (closed) {
+            return CompletableFuture.failedStage(sessionEnded());
+        }
+        if (!next.isEmpty()) {
+            CompletionStage<Void> written = next.whenWritten();
+            write.run();
+            return written;
+        }
+        return writing ? current.whenWritten() : CompletableFuture.completedStage(null);
+    }
+
+    private GatewayException sessionEnded() {
+        return new GatewayException(Category.REFUSED, "client=" + claim.client() + " session has ended");
+    }
+
+    void writeNow() {
+        if (closed || writing || waitingForRetry) {
+            return;
+        }
+        if (next.isEmpty()) {
+            if (next.hasWaiters()) { // its changes have cancelled each other: a message was sent and acknowledged
+                ChangeBatch empty = next;
+                next = new ChangeBatch();
+                empty.written();
+            }
+            return;
+        }
+        writing = true;
+        current = next;
+        next = new ChangeBatch();
+        List<SessionChange> changes = current.changes();
+        PortCall.call(
+                owner,
+                () -> timer.store.writeTaken(claim, changes),
+                refused -> {
+                    notTaken.addAll(refused);
+                    written();
+                },
+                this::failed);
+    }
+
+    @Override
+    public boolean wasTaken(int packetId) {
+        return !notTaken.remove(packetId);
+    }
+
+    private void written() {
+        ChangeBatch done = current;
+        writing = false;
+        retryMillis = timer.settings.retryMin().toMillis();
+        if (!closed) {
+            done.written();
+            writeNow();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
+    private void failed(Throwable fault) {
+        writing = false;
+        if (closed) {
+            return;
+        }
+        current.append(next);
+        next = current;
+        if (GatewayException.of(fault).category() != Category.RETRY) {
+            closed = true;
+            onRefused.accept(fault);
+            return;
+        }
+        LOG.debug("client={} session not written, retry in {} ms", claim.client(), retryMillis, fault);
+        waitingForRetry = true;
+        timer.loop.schedule(
+                () -> {
+                    waitingForRetry = false;
+                    writeNow();
+                },
+                retryMillis,
+                TimeUnit.MILLISECONDS);
+        retryMillis = Math.min(retryMillis * 2, timer.settings.retryMax().toMillis());
+    }
+
+    @Override
+    public List<SessionChange> close() {
+        assert timer.loop.inEventLoop();
+        closed = true;
+        if (writing) {
+            current.append(next);
+            next = current;
+        }
+        addSentAhead();
+        // The store knows whether a message was taken. If it was not, the group delivers it to another member.
+        List<SessionChange> changes = next.changes().stream()
+                .filter(change -> !(change instanceof SessionChange.Taken))
+                .toList();
+        next.abandon(sessionEnded());
+        return changes;
+    }
+}
