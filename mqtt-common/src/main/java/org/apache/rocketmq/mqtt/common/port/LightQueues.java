@@ -75,6 +75,12 @@ public interface LightQueues {
 
         /** The store has looked for messages and found no new ones. */
         default void onNothingNew() {}
+
+        /**
+         * The queue has or expects a further message. Unlike the other methods, this one is called at once on the thread
+         * that made the change, before the publisher's next message can appear in another queue. It does not block.
+         */
+        default void onChange() {}
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -21,12 +22,18 @@ final class InMemoryBroker {
 
     private final String name;
     private final int windowSize;
+    private final Consumer<QueueName> onAnnounced;
     private final Map<QueueName, InMemoryQueue> queues = new HashMap<>();
     private long commitLogEnd = 1_000;
 
-    InMemoryBroker(String name, int windowSize) {
+    InMemoryBroker(String name, int windowSize, Consumer<QueueName> onAnnounced) {
+        this.onAnnounced = onAnnounced;
         this.name = name;
         this.windowSize = windowSize;
+    }
+
+    private InMemoryQueue newQueue(QueueName queue) {
+        return new InMemoryQueue(queue, name, windowSize, () -> onAnnounced.accept(queue));
     }
 
     String name() {
@@ -46,7 +53,7 @@ final class InMemoryBroker {
     List<InMemoryQueue> append(Message message, Collection<QueueName> targets, int attempts) {
         List<InMemoryQueue> written = new ArrayList<>();
         for (QueueName target : targets) {
-            InMemoryQueue queue = queues.computeIfAbsent(target, key -> new InMemoryQueue(key, name, windowSize));
+            InMemoryQueue queue = queues.computeIfAbsent(target, this::newQueue);
             queue.append(message, commitLogEnd, attempts);
             written.add(queue);
         }
@@ -66,7 +73,7 @@ final class InMemoryBroker {
         }
         List<InMemoryQueue> written = new ArrayList<>();
         parts.forEach((name, own) -> {
-            InMemoryQueue queue = queues.computeIfAbsent(name, key -> new InMemoryQueue(key, this.name, windowSize));
+            InMemoryQueue queue = queues.computeIfAbsent(name, this::newQueue);
             queue.appendParts(own, commitLogEnd + messages.size() - 1);
             written.add(queue);
         });

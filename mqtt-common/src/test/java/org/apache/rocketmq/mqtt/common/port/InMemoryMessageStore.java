@@ -58,7 +58,7 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
     public InMemoryMessageStore(RouteTable routes, int brokerCount, int windowSize) {
         this.routes = routes;
         for (int i = 0; i < brokerCount; i++) {
-            brokers.add(new InMemoryBroker("broker-" + i, windowSize));
+            brokers.add(new InMemoryBroker("broker-" + i, windowSize, this::announced));
         }
     }
 
@@ -214,6 +214,10 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
         readsAtOnce = atOnce;
     }
 
+    private synchronized void announced(QueueName queue) {
+        watches.getOrDefault(queue, Set.of()).forEach(watch -> watch.listener.onChange());
+    }
+
     private void arrived(InMemoryQueue queue) {
         if (readsAtOnce) {
             queue.read(Integer.MAX_VALUE);
@@ -281,6 +285,7 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
         }
 
         void notifyListener(InMemoryQueue changed) {
+            listener.onChange();
             synchronized (pending) {
                 if (!pending.add(changed)) {
                     return;

@@ -27,6 +27,7 @@ public final class InMemoryQueue implements SharedQueue {
     private final QueueName name;
     private final String broker;
     private final int windowSize;
+    private final Runnable onAnnounced;
     private final List<StoredMessage> log = new ArrayList<>();
     private final UnreadMessages unread = new UnreadMessages();
     private MessageWindow window = MessageWindow.emptyAt(0);
@@ -34,8 +35,10 @@ public final class InMemoryQueue implements SharedQueue {
     private long latestAtMostOnce = -1;
     private int failures;
     private int fetches;
+    private int looks;
 
-    InMemoryQueue(QueueName name, String broker, int windowSize) {
+    InMemoryQueue(QueueName name, String broker, int windowSize, Runnable onAnnounced) {
+        this.onAnnounced = onAnnounced;
         this.name = name;
         this.broker = broker;
         this.windowSize = windowSize;
@@ -65,9 +68,12 @@ public final class InMemoryQueue implements SharedQueue {
     }
 
     /** Announces a message before it is read. See {@link UnreadMessages#announce}. */
-    public synchronized void announce(long commitLogOffset, @Nullable Content content) {
-        unread.announce(commitLogOffset, content, Long.MAX_VALUE);
-        window = window.withEarly(unread.early());
+    public void announce(long commitLogOffset, @Nullable Content content) {
+        synchronized (this) {
+            unread.announce(commitLogOffset, content, Long.MAX_VALUE);
+            window = window.withEarly(unread.early());
+        }
+        onAnnounced.run(); // takes the lock of the store
     }
 
     /** Removes the messages that were read from the window, so that slow subscribers must fetch them. */
@@ -105,6 +111,11 @@ public final class InMemoryQueue implements SharedQueue {
         return fetches;
     }
 
+    /** The number of calls of {@link #window}. */
+    public synchronized int looks() {
+        return looks;
+    }
+
     @Override
     public QueueName name() {
         return name;
@@ -130,6 +141,7 @@ public final class InMemoryQueue implements SharedQueue {
 
     @Override
     public synchronized MessageWindow window() {
+        looks++;
         return window;
     }
 

@@ -88,10 +88,10 @@ final class AckTimeouts {
      * delivered without delay.
      */
     void resume(StartPoint from, Absence absence) {
-        retryQueue = session.resume(queue(), from, absence, Qos.AT_LEAST_ONCE);
+        retryQueue = session.subscribeToRetries(queue(), from, absence);
     }
 
-    QueueName queue() {
+    private QueueName queue() {
         return session.loop.queues.retryQueueOf(client);
     }
 
@@ -239,7 +239,7 @@ final class AckTimeouts {
             return;
         }
         StartPoint from = session.loop.queues.recentPoint();
-        retryQueue = session.subscribe(queue(), from, Qos.AT_LEAST_ONCE);
+        retryQueue = session.subscribeToRetries(queue(), from, null);
         if (session.writer != null) {
             session.writer.queueStarted(queue(), from);
         }

@@ -130,8 +130,10 @@ final class ClientPackets implements MessagePackets {
     }
 
     @Override
-    public Supplier<ByteBuf> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
-        List<SubscriptionOptions> options = encoder == null && !bridge ? List.of() : source.optionsFor(stored);
+    public Supplier<ByteBuf> live(
+            StoredMessage stored, Qos qos, int packetId, QueueDelivery source, List<QueueSubscription> others) {
+        List<SubscriptionOptions> options =
+                encoder == null && !bridge ? List.of() : source.subscription.optionsWith(others);
         return live(stored.message(), qos, packetId, options, source.subscription.isShared());
     }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class Cursor {
 
     /** The position of the next message if there is none. */
-    static final long NONE = Long.MAX_VALUE;
+    static final long NONE = PositionHeap.NONE;
 
     private static final Logger LOG = LoggerFactory.getLogger(Cursor.class);
     private static final int MAX_PER_FETCH = 32;

@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.cs.Gauge;
+import org.apache.rocketmq.mqtt.cs.LogSuppressor;
 
 /** Metrics of the delivery to clients, created once for the gateway. */
 public final class DeliveryMeters {
@@ -25,6 +26,7 @@ public final class DeliveryMeters {
     final Counter windowsFull;
     final Counter cursorResets;
     final Counter orderGivenUp;
+    final LogSuppressor orderGivenUpLog = new LogSuppressor();
     final Counter readRetries;
     final Counter unexpectedAcks;
     final Counter retainedDelivered;

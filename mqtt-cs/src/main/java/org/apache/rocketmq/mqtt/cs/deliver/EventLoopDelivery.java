@@ -6,6 +6,8 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -31,6 +33,8 @@ public final class EventLoopDelivery {
     final SliceMemory slices = new SliceMemory();
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
+    /** Any thread adds to it; each watch at most once. */
+    private final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
@@ -56,7 +60,7 @@ public final class EventLoopDelivery {
         assert executor.inEventLoop();
         QueueWatch watch = watches.get(subscription.queue);
         if (watch == null) {
-            watch = new QueueWatch(subscription, queues, executor);
+            watch = new QueueWatch(subscription, queues, executor, changedWatches);
             watches.put(subscription.queue, watch);
         }
         subscription.watch = watch;
@@ -70,6 +74,13 @@ public final class EventLoopDelivery {
             watches.remove(subscription.queue);
         }
         subscription.watch = null;
+    }
+
+    /** Tells the sessions of changes in their queues whose notifications may still wait for the event loop. */
+    void applyChanges() {
+        for (QueueWatch watch = changedWatches.poll(); watch != null; watch = changedWatches.poll()) {
+            watch.applyChange();
+        }
     }
 
     Future<?> schedule(Duration delay, Runnable task) {

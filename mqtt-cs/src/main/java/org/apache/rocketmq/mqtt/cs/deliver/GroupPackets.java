@@ -45,7 +45,8 @@ final class GroupPackets implements MessagePackets {
     }
 
     @Override
-    public Supplier<GroupMessage> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source) {
+    public Supplier<GroupMessage> live(
+            StoredMessage stored, Qos qos, int packetId, QueueDelivery source, List<QueueSubscription> others) {
         GroupMessage message = new GroupMessage(
                 group, packetId, qos, source.sourceOf(stored), stored.message(), Expiry.whileConnected(stored));
         return () -> message;

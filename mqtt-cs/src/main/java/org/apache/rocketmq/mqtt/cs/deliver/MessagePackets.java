@@ -66,8 +66,8 @@ interface MessagePackets {
     /** Counts a message that is written. */
     void countSent(Qos qos);
 
-    /** A message of a light queue. */
-    Supplier<?> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source);
+    /** A message of a light queue, which also serves the other subscriptions. */
+    Supplier<?> live(StoredMessage stored, Qos qos, int packetId, QueueDelivery source, List<QueueSubscription> others);
 
     /**
      * A message that was in flight on the last connection; null if it cannot be sent again.

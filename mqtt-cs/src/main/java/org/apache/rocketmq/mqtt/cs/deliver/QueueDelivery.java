@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     private final String broker;
     private final QueueMerge merge;
     private final SentAhead sentAhead = new SentAhead();
+
+    // These two belong to the merge.
+    final PositionHeap.Entry<QueueDelivery> entry = new PositionHeap.Entry<>(this);
+    final PositionHeap.Entry<QueueDelivery> entryAtMostOnce = new PositionHeap.Entry<>(this);
 
     /** Null until the queue has messages at the broker. */
     private @Nullable Cursor cursor;
@@ -100,7 +103,17 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             StoredMessage unused = peek();
             rest();
         }
+        changed();
         session.ready(merge);
+    }
+
+    void changed() {
+        merge.changed(this);
+    }
+
+    /** Whether the session has got or passed messages of this broker, or knows that there are some. */
+    boolean isUsed() {
+        return cursor != null || !sentAhead().isEmpty();
     }
 
     @Override
@@ -134,7 +147,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         StoredMessage next = peek();
         return next == null
                 ? cursor != null && cursor.needsFetch() && subscription.granted != Qos.AT_MOST_ONCE
-                : qosOf(next) != Qos.AT_MOST_ONCE;
+                : qosOf(next, overlapping(next)) != Qos.AT_MOST_ONCE;
     }
 
     /** Like {@link #nextPosition}, for the messages of QoS 0 behind one that {@linkplain #needsWindow waits}. */
@@ -146,14 +159,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return cursor != null && cursor.isReading();
     }
 
-    /**
-     * Starts to fetch the next messages if the cursor is behind the window.
-     *
-     * @param isDue false if other queues come first: then only the position of the next message is needed
-     * @return whether a request was made
-     */
-    boolean fetch(boolean isDue) {
-        if (cursor == null || peek() != null || !cursor.needsFetch() || (!isDue && cursor.hasSeenNext())) {
+    /** Whether the last {@link #nextPosition} was no exact one, and only a fetch can tell it. */
+    boolean mustFetchPosition() {
+        return cursor != null && cursor.needsFetch() && (isUnreadable || !cursor.hasSeenNext());
+    }
+
+    /** Starts to fetch the next messages if the cursor is behind the window. Returns whether a request was made. */
+    boolean fetch() {
+        if (cursor == null || peek() != null || !cursor.needsFetch()) {
             return false;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : session.windowRoom();
@@ -169,15 +182,14 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
-    /** The options of all subscriptions for which a message is sent. */
-    List<SubscriptionOptions> optionsFor(StoredMessage stored) {
-        return subscription.optionsWith(session.overlapping(subscription, stored, broker));
+    private List<QueueSubscription> overlapping(StoredMessage stored) {
+        return session.overlapping(subscription, stored.message(), stored.commitLogOffset(), broker);
     }
 
     /** [MQTT-3.8.4-6] */
-    private Qos qosOf(StoredMessage stored) {
+    private Qos qosOf(StoredMessage stored, List<QueueSubscription> others) {
         Qos granted = subscription.granted;
-        for (QueueSubscription other : session.overlapping(subscription, stored, broker)) {
+        for (QueueSubscription other : others) {
             granted = other.granted.level() > granted.level() ? other.granted : granted; // [MQTT-3.3.5-1]
         }
         return stored.message().qos().min(granted);
@@ -186,7 +198,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** @param next the result of the last {@link #peek} */
     Result deliver(StoredMessage next) {
         Cursor source = Objects.requireNonNull(cursor);
-        Qos qos = qosOf(next);
+        List<QueueSubscription> others = overlapping(next);
+        Qos qos = qosOf(next, others);
         Omission omission = subscription.omission(next, qos, broker);
         if (omission != null) {
             omit(source, next, omission);
@@ -209,13 +222,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         source.advance(next);
         subscription.deliveredLive(next.message());
-        for (QueueSubscription other : session.overlapping(subscription, next, broker)) {
+        for (QueueSubscription other : others) {
             other.deliveredLive(next.message());
             QueueDelivery overlap = other.at(broker);
             overlap.sentAlready(next.commitLogOffset());
             session.progressed(overlap);
         }
-        session.deliver(next, qos, this);
+        session.deliver(next, qos, this, others);
         return Result.SENT;
     }
 

@@ -3,9 +3,12 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.cs.LogSuppressor;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,8 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the messages that the subscriptions of a session have at one broker in the order of its log, which is that of
- * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet. Event
- * loop only; ends with the session.
+ * each publisher [MQTT-4.6.0-5]. A message waits while another queue may have an earlier one that is not read yet.
+ *
+ * <p>Only the earliest queue is asked for each message. The positions of the others are kept in a heap until they
+ * {@linkplain #changed change}, so idle queues cost nothing. Event loop only; ends with the session.
  */
 final class QueueMerge extends MessageSource {
 
@@ -26,7 +31,19 @@ final class QueueMerge extends MessageSource {
 
     private final SessionDelivery session;
     final String broker;
-    private final List<QueueSubscription> subscriptions;
+    private final List<QueueDelivery> queues = new ArrayList<>(2);
+
+    /** All queues except the earliest. */
+    private final PositionHeap<QueueDelivery> byPosition = new PositionHeap<>();
+
+    /** The same for the messages that can be sent while the window is full. */
+    private final PositionHeap<QueueDelivery> byPositionAtMostOnce = new PositionHeap<>();
+
+    /** Queues that must fetch to learn the position of their next message. */
+    private final Set<QueueDelivery> toFetch = new LinkedHashSet<>(0);
+
+    /** Queues that fetch, or have fetched since the last {@link #deliver} ended. */
+    private final List<QueueDelivery> fetching = new ArrayList<>(0);
 
     /** The queue that had the earliest message last time. It usually has the next one, too. */
     private @Nullable QueueDelivery earliest;
@@ -37,19 +54,40 @@ final class QueueMerge extends MessageSource {
     /** Whether one queue has waited for another one since the last message. */
     private boolean isWaiting;
 
+    private boolean isQosChanged;
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
-    /** @param subscriptions shows later changes */
-    QueueMerge(SessionDelivery session, String broker, List<QueueSubscription> subscriptions) {
+    QueueMerge(SessionDelivery session, String broker) {
         this.session = session;
         this.broker = broker;
-        this.subscriptions = subscriptions;
+    }
+
+    void add(QueueDelivery queue) {
+        queues.add(queue);
+        changed(queue);
+    }
+
+    /** The position of a queue may have changed. It need not be told that a position has risen. */
+    void changed(QueueDelivery queue) {
+        if (queue != earliest) {
+            byPosition.markOutdated(queue.entry);
+            byPositionAtMostOnce.markOutdated(queue.entryAtMostOnce);
+        }
+    }
+
+    /** The subscriptions have changed, and with them the QoS of messages. */
+    void qosChanged() {
+        isQosChanged = true;
     }
 
     @Override
     int deliver(int max) {
         int delivered = 0;
+        if (isQosChanged) {
+            isQosChanged = false;
+            queues.forEach(this::changed);
+        }
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
         while (stopReason == StopReason.YIELDED && delivered < max && session.output.isWritable()) {
@@ -67,8 +105,9 @@ final class QueueMerge extends MessageSource {
                 stopReason = isAnyBlocked() ? StopReason.WINDOW_FULL : StopReason.IDLE;
             }
         }
-        if (earliest != null || !session.output.isWritable()) {
-            forEach(QueueDelivery::rest);
+        if (!fetching.isEmpty()) {
+            fetching.forEach(QueueDelivery::rest);
+            fetching.removeIf(queue -> !queue.isReading());
         }
         return delivered;
     }
@@ -80,64 +119,96 @@ final class QueueMerge extends MessageSource {
             long own = first == null ? Cursor.NONE : positionOf(first);
             StoredMessage next = first == null || own == Cursor.NONE ? null : first.peek();
             // The other queues are looked at last, so that they know all that was announced before this message.
-            long limit = Cursor.NONE;
-            QueueSubscription second = null;
-            for (int i = 0; i < subscriptions.size(); i++) {
-                QueueSubscription other = subscriptions.get(i);
-                long position = first != null && other == first.subscription ? Cursor.NONE : positionOf(other);
-                if (position < limit) {
-                    limit = position;
-                    second = other;
-                }
-            }
+            session.loop.applyChanges();
+            PositionHeap<QueueDelivery> others = update(isWindowFull);
+            PositionHeap.Entry<QueueDelivery> second = others.first();
+            long limit = second == null ? Cursor.NONE : second.position();
             boolean isPaused = first != null && first.subscription.isPaused();
             if (next != null && next.commitLogOffset() <= limit && !isPaused) {
                 isWaiting = false;
                 return next;
             }
-            if (second == null || own <= limit) {
-                earliest = own == Cursor.NONE ? null : first;
+            if (second != null && limit < own) {
+                setEarliest(second.queue);
+            } else if (second != null && positionOf(second.queue) != limit) {
+                changed(second.queue);
+            } else {
                 setWaiting(second != null && !isPaused);
                 return null;
             }
-            earliest = second.at(broker);
         }
     }
 
-    private long positionOf(QueueSubscription subscription) {
-        QueueDelivery delivery = subscription.find(broker);
-        return delivery == null ? subscription.expectedFrom(broker) : positionOf(delivery);
+    private void setEarliest(QueueDelivery queue) {
+        QueueDelivery before = earliest;
+        earliest = queue;
+        byPosition.update(queue.entry, Cursor.NONE);
+        byPositionAtMostOnce.update(queue.entryAtMostOnce, Cursor.NONE);
+        if (before != null) {
+            changed(before);
+        }
+    }
+
+    /** Computes the outdated positions of a heap, and returns the heap. */
+    private PositionHeap<QueueDelivery> update(boolean atMostOnce) {
+        PositionHeap<QueueDelivery> heap = atMostOnce ? byPositionAtMostOnce : byPosition;
+        for (var entry = heap.pollOutdated(); entry != null; entry = heap.pollOutdated()) {
+            QueueDelivery queue = entry.queue;
+            if (queue != earliest) {
+                queue.subscription.reportNextChange(); // first, so that no change is missed
+                heap.update(entry, positionOf(queue, atMostOnce));
+                if (queue.mustFetchPosition()) {
+                    toFetch.add(queue);
+                }
+            }
+        }
+        return heap;
+    }
+
+    private long positionOf(QueueDelivery queue) {
+        return positionOf(queue, isWindowFull);
     }
 
     /** Messages of QoS 0 overtake those that wait for the window, but not others of QoS 0. */
-    private long positionOf(QueueDelivery delivery) {
-        return isWindowFull && delivery.needsWindow() ? delivery.nextPositionAtMostOnce() : delivery.nextPosition();
+    private static long positionOf(QueueDelivery queue, boolean atMostOnce) {
+        return atMostOnce && queue.needsWindow() ? queue.nextPositionAtMostOnce() : queue.nextPosition();
     }
 
     private boolean isAnyBlocked() {
-        if (isWindowFull) {
-            for (QueueSubscription subscription : subscriptions) {
-                QueueDelivery delivery = subscription.find(broker);
-                if (delivery != null && delivery.needsWindow()) {
-                    return true;
-                }
+        return isWindowFull
+                && ((earliest != null && earliest.needsWindow())
+                        || update(false).anyMatch(QueueDelivery::needsWindow)
+                        || !toFetch.isEmpty());
+    }
+
+    /** Fetches for the queues that are behind their windows. Returns whether the store has answered at once. */
+    private boolean fetch() {
+        if (earliest != null && fetch(earliest)) {
+            return true;
+        }
+        while (!toFetch.isEmpty() && !isWindowFull && readingCount() < MAX_FETCHES) {
+            QueueDelivery queue = toFetch.iterator().next();
+            toFetch.remove(queue);
+            if (queue.mustFetchPosition() && fetch(queue)) {
+                return true;
             }
         }
         return false;
     }
 
-    /** Fetches for the queues that are behind their windows. Returns whether the store has answered at once. */
-    private boolean fetch() {
-        boolean isAnswered = earliest != null && earliest.fetch(true) && !earliest.isReading();
-        int reading = 0;
-        for (int i = 0; i < subscriptions.size() && reading < MAX_FETCHES; i++) {
-            QueueDelivery delivery = subscriptions.get(i).find(broker);
-            if (delivery != null && !isAnswered) {
-                isAnswered = delivery.fetch(delivery.nextPosition() == Cursor.NONE) && !delivery.isReading();
-                reading += delivery.isReading() ? 1 : 0;
-            }
+    private boolean fetch(QueueDelivery queue) {
+        if (!queue.fetch()) {
+            return false;
         }
-        return isAnswered;
+        if (!fetching.contains(queue)) {
+            fetching.add(queue);
+        }
+        changed(queue);
+        return !queue.isReading();
+    }
+
+    private long readingCount() {
+        return fetching.stream().filter(QueueDelivery::isReading).count();
     }
 
     private void setWaiting(boolean now) {
@@ -151,12 +222,10 @@ final class QueueMerge extends MessageSource {
     private void checkProgress() {
         timer = null;
         if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE) {
-            for (QueueSubscription subscription : subscriptions) {
-                if (positionOf(subscription) != Cursor.NONE
-                        && subscription.at(broker).giveUpWaiting()) {
-                    session.loop.meters.orderGivenUp.increment();
-                    LOG.debug(
-                            "queue={} broker={} cannot be read, other queues do not wait", subscription.queue, broker);
+            for (QueueDelivery queue : queues) {
+                if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
+                    changed(queue);
+                    reportGivenUp(queue);
                 }
             }
         }
@@ -165,18 +234,27 @@ final class QueueMerge extends MessageSource {
         }
     }
 
-    private void forEach(Consumer<QueueDelivery> action) {
-        for (int i = 0; i < subscriptions.size(); i++) {
-            QueueDelivery delivery = subscriptions.get(i).find(broker);
-            if (delivery != null) {
-                action.accept(delivery);
-            }
+    private void reportGivenUp(QueueDelivery queue) {
+        session.loop.meters.orderGivenUp.increment();
+        LogSuppressor log = session.loop.meters.orderGivenUpLog;
+        if (log.isDue(System.nanoTime())) {
+            LOG.warn(
+                    "queue={} broker={} suppressed={} cannot be read for {} s: later messages of other queues overtake it",
+                    queue.queue(),
+                    broker,
+                    log.suppressed(),
+                    LONGEST_WAIT.toSeconds());
         }
     }
 
     /** The subscription has ended. */
-    void remove(QueueDelivery delivery) {
-        earliest = earliest == delivery ? null : earliest;
+    void remove(QueueDelivery queue) {
+        earliest = earliest == queue ? null : earliest;
+        queues.remove(queue);
+        byPosition.remove(queue.entry);
+        byPositionAtMostOnce.remove(queue.entryAtMostOnce);
+        toFetch.remove(queue);
+        fetching.remove(queue);
     }
 
     void close() {

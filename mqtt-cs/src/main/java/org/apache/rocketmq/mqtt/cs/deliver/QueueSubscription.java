@@ -33,7 +33,11 @@ public final class QueueSubscription {
     Qos granted;
     SubscriptionOptions options = SubscriptionOptions.NONE;
     /** Null for queues that belong to the client. */
-    private @Nullable TopicFilter filter;
+    @Nullable
+    TopicFilter filter;
+
+    /** False for the retry queue, whose messages have delays and no order. */
+    boolean isOrdered = true;
 
     /** Brokers whose messages of QoS 0 from the absence were reported as missed. */
     private List<String> missedAt = List.of();
@@ -133,7 +137,11 @@ public final class QueueSubscription {
     public void grant(Subscription subscription) {
         granted = subscription.qos();
         options = subscription.options();
-        filter = subscription.filter();
+        if (filter == null && !closed) {
+            filter = subscription.filter();
+            session.overlaps.add(filter, this);
+        }
+        session.qosChanged();
     }
 
     /** Whether a message in flight was sent for this subscription, or may have been if it is a retained message. */
@@ -218,12 +226,28 @@ public final class QueueSubscription {
 
     /** The other queues of the session may have waited for messages of this one. */
     void nothingNew() {
+        changed();
         session.mergeAgain();
     }
 
     /** Messages of the session's other queues wait until {@link #routed}: this one may have earlier messages. */
     public void awaitRoute() {
         lacksRoute = true;
+        changed();
+    }
+
+    /** The queue may have an earlier next message than the session knows. */
+    void changed() {
+        for (int i = 0; i < deliveries.size(); i++) {
+            deliveries.get(i).changed();
+        }
+    }
+
+    /** See {@link QueueWatch#reportNextChange}. */
+    void reportNextChange() {
+        if (watch != null) {
+            watch.reportNextChange();
+        }
     }
 
     public void routed() {
@@ -245,7 +269,9 @@ public final class QueueSubscription {
     QueueDelivery at(String broker) {
         QueueDelivery delivery = find(broker);
         if (delivery == null) {
-            delivery = new QueueDelivery(session, this, broker, session.mergeOf(this, broker));
+            QueueMerge merge = session.mergeOf(this, broker);
+            delivery = new QueueDelivery(session, this, broker, merge);
+            merge.add(delivery);
             deliveries = Stream.concat(deliveries.stream(), Stream.of(delivery)).toList();
         }
         return delivery;
@@ -273,16 +299,6 @@ public final class QueueSubscription {
         return end == StartPoint.UNKNOWN ? from.at(broker) : end;
     }
 
-    /** Whether the subscription is to a topic filter, and not to a queue of the client. */
-    boolean hasFilter() {
-        return filter != null;
-    }
-
-    /** Whether the subscription gets a message of another queue, too. */
-    boolean includes(Message message, long position, String broker) {
-        return filter != null && filter.matches(message.topic()) && position >= from.at(broker);
-    }
-
     /** The options for one copy that also serves other subscriptions. */
     List<SubscriptionOptions> optionsWith(List<QueueSubscription> others) {
         return others.isEmpty()
@@ -300,7 +316,8 @@ public final class QueueSubscription {
     QueuePosition position() {
         StartPoint next = from;
         Map<String, List<Long>> early = new HashMap<>();
-        for (QueueDelivery delivery : deliveries) {
+        for (QueueDelivery delivery :
+                deliveries.stream().filter(QueueDelivery::isUsed).toList()) {
             next = next.with(delivery.broker(), Math.max(from.at(delivery.broker()), delivery.sentUpTo()));
             early.put(delivery.broker(), delivery.sentAhead());
         }

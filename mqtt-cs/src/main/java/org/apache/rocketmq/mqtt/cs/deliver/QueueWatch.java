@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches one light queue for all sessions of an event loop that subscribe to it, and remembers which brokers have
- * messages for sessions that subscribe later. Closed with its last subscription. Event loop only.
+ * messages for sessions that subscribe later. Closed with its last subscription. Event loop only, except
+ * for {@link #onChange}.
  */
 final class QueueWatch implements QueueListener {
 
@@ -34,7 +36,14 @@ final class QueueWatch implements QueueListener {
 
     private Interest interest;
 
-    QueueWatch(QueueSubscription first, LightQueues queues, EventExecutor loop) {
+    private final Queue<QueueWatch> changedWatches;
+    /** Whether the next {@link #onChange} adds the watch to the changed ones. Written under this. */
+    private volatile boolean reportsChange;
+    /** From {@link #reportNextChange} until {@link #applyChange}. */
+    private boolean awaitsChange;
+
+    QueueWatch(QueueSubscription first, LightQueues queues, EventExecutor loop, Queue<QueueWatch> changedWatches) {
+        this.changedWatches = changedWatches;
         this.name = first.queue;
         this.queues = queues;
         this.loop = loop;
@@ -97,6 +106,35 @@ final class QueueWatch implements QueueListener {
         queueByBroker.put(queue.broker(), queue);
         for (QueueSubscription subscription : subscriptions) {
             subscription.messagesArrived(queue);
+        }
+    }
+
+    /** A session keeps the position of the queue, and must learn of a change before it sends another queue's message. */
+    void reportNextChange() {
+        if (!awaitsChange) {
+            awaitsChange = true;
+            synchronized (this) {
+                reportsChange = true;
+            }
+        }
+    }
+
+    @Override
+    public void onChange() {
+        if (reportsChange) {
+            synchronized (this) { // no caller returns before the watch is among the changed ones
+                if (reportsChange) {
+                    changedWatches.add(this);
+                    reportsChange = false;
+                }
+            }
+        }
+    }
+
+    void applyChange() {
+        awaitsChange = false;
+        for (QueueSubscription subscription : subscriptions) {
+            subscription.changed();
         }
     }
 

@@ -48,6 +48,8 @@ public final class SessionDelivery {
     final List<QueueSubscription> subscriptions = new ArrayList<>(2);
     /** The subscriptions without that to the retry queue, whose messages have delays and no order. */
     private final List<QueueSubscription> ordered = new ArrayList<>(2);
+
+    final Overlaps<QueueSubscription> overlaps = new Overlaps<>();
     /** One for each broker that has had messages. */
     private List<QueueMerge> merges = List.of();
 
@@ -189,9 +191,18 @@ public final class SessionDelivery {
     public QueueSubscription resume(QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
         QueueSubscription subscription = new QueueSubscription(this, queue, from, absence, granted);
         subscriptions.add(subscription);
-        if (!queue.equals(ackTimeouts.queue())) {
-            ordered.add(subscription);
+        ordered.add(subscription);
+        for (QueueMerge merge : merges) {
+            subscription.at(merge.broker);
         }
+        loop.attach(subscription);
+        return subscription;
+    }
+
+    QueueSubscription subscribeToRetries(QueueName queue, StartPoint from, @Nullable Absence absence) {
+        QueueSubscription subscription = new QueueSubscription(this, queue, from, absence, Qos.AT_LEAST_ONCE);
+        subscription.isOrdered = false;
+        subscriptions.add(subscription);
         loop.attach(subscription);
         return subscription;
     }
@@ -202,6 +213,10 @@ public final class SessionDelivery {
             loop.detach(subscription);
             subscription.close();
             ordered.remove(subscription);
+            if (subscription.filter != null) {
+                overlaps.remove(subscription.filter, subscription);
+            }
+            qosChanged();
             if (retained != null) {
                 retained.stop(subscription);
             }
@@ -210,17 +225,26 @@ public final class SessionDelivery {
     }
 
     QueueMerge mergeOf(QueueSubscription subscription, String broker) {
-        if (!ordered.contains(subscription)) {
-            return new QueueMerge(this, broker, List.of(subscription));
+        if (!subscription.isOrdered) {
+            return new QueueMerge(this, broker);
         }
         for (QueueMerge merge : merges) {
             if (merge.broker.equals(broker)) {
                 return merge;
             }
         }
-        merges = new ArrayList<>(merges);
-        merges.add(new QueueMerge(this, broker, ordered));
-        return merges.get(merges.size() - 1);
+        QueueMerge merge = new QueueMerge(this, broker);
+        merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
+        for (QueueSubscription other : ordered) {
+            if (other != subscription) {
+                other.at(broker);
+            }
+        }
+        return merge;
+    }
+
+    void qosChanged() {
+        merges.forEach(QueueMerge::qosChanged);
     }
 
     /** Messages may have waited for a queue that turns out to have none. */
@@ -234,22 +258,16 @@ public final class SessionDelivery {
     /**
      * The other subscriptions that get a message, if the client is sent one copy for all of them [MQTT-3.3.5-1]. A client
      * of MQTT 5.0 gets a copy with the options of each, unless the settings say otherwise.
+     *
+     * @param position log position of the message; {@link Long#MAX_VALUE} to ignore where the subscriptions start
      */
-    List<QueueSubscription> overlapping(QueueSubscription subscription, StoredMessage stored, String broker) {
-        return overlapping(subscription, stored.message(), stored.commitLogOffset(), broker);
-    }
-
-    /** @param position log position of the message; {@link Long#MAX_VALUE} to ignore where the subscriptions start */
     List<QueueSubscription> overlapping(QueueSubscription subscription, Message message, long position, String broker) {
-        List<QueueSubscription> others = List.of();
-        for (int i = 0; i < ordered.size() && subscription.hasFilter() && packets.mergesOverlaps(); i++) {
-            QueueSubscription other = ordered.get(i);
-            if (other != subscription
-                    && other.includes(message, position, broker)
-                    && !packets.isOwn(message, other.options)) {
-                others = others.isEmpty() ? new ArrayList<>(2) : others;
-                others.add(other);
-            }
+        if (subscription.filter == null || !packets.mergesOverlaps()) {
+            return List.of();
+        }
+        List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
+        if (!others.isEmpty()) {
+            others.removeIf(other -> position < other.from.at(broker) || packets.isOwn(message, other.options));
         }
         return others.isEmpty() || packets.acceptsMerged(message, subscription.optionsWith(others))
                 ? others
@@ -466,11 +484,11 @@ public final class SessionDelivery {
     }
 
     /** Delivers a message of a light queue. */
-    void deliver(StoredMessage stored, Qos qos, QueueDelivery source) {
+    void deliver(StoredMessage stored, Qos qos, QueueDelivery source, List<QueueSubscription> others) {
         Message message = stored.message();
         int packetId = qos == Qos.AT_MOST_ONCE ? 0 : addInflight(qos, source.sourceOf(stored));
         progressed(source);
-        write(message, qos, packets.live(stored, qos, packetId, source));
+        write(message, qos, packets.live(stored, qos, packetId, source, others));
     }
 
     void progressed(QueueDelivery source) {

@@ -116,6 +116,44 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void doesNotLookAtIdleQueuesAndStillWaitsForThem() {
+        List<String> topics = IntStream.range(0, 20).mapToObj(i -> "t/" + i).toList();
+        topics.forEach(topic -> client.subscribe(topic, 1));
+        topics.forEach(topic -> gateway.store(topic, "creates", 0));
+        gateway.store("t/0", "creates", 0);
+        client.ignore();
+        int looks = queue("t/7").looks();
+        IntStream.range(0, 30).forEach(i -> gateway.store("t/" + i % 3, "busy", 0));
+        assertThat(client.payloads()).hasSize(30);
+        assertThat(queue("t/7").looks()).isEqualTo(looks);
+
+        announce("t/7", "first");
+        announce("t/0", "second");
+        read("t/0", 1);
+        assertThat(client.payloads()).isEmpty();
+        read("t/7", 1);
+        assertThat(client.payloads()).containsExactly("first", "second");
+    }
+
+    @Test
+    void looksAtFewQueuesForEachMessageOfABacklog() {
+        List<String> topics = IntStream.range(0, 64).mapToObj(i -> "t/" + i).toList();
+        topics.forEach(topic -> client.subscribe(topic, 1));
+        client.drop();
+        List<String> sent = IntStream.range(0, 640).mapToObj(Integer::toString).toList();
+        sent.forEach(number -> gateway.store(topics.get(Integer.parseInt(number) % 64), number, 1));
+        client = connect();
+        List<String> received = new ArrayList<>(client.payloads());
+        for (int id = 1; id <= sent.size(); id++) {
+            client.send(pubAck(id));
+            received.addAll(client.payloads());
+        }
+        assertThat(received).isEqualTo(sent);
+        assertThat(topics.stream().mapToInt(topic -> queue(topic).looks()).sum())
+                .isLessThan(sent.size() * topics.size() / 2);
+    }
+
+    @Test
     void stopsWaitingForAQueueThatCannotBeRead() {
         client.subscribe("a", 0);
         client.subscribe("b", 0);

@@ -119,6 +119,8 @@ final class SharedQueueReader implements SharedQueue {
             boolean isAvailable = window.announce(position, content);
             if (isAvailable) {
                 queue.signal(this);
+            } else {
+                queue.signalChange();
             }
             readIfIdle(position, !isAvailable || window.messages().early().size() >= MAX_MESSAGES_PER_PULL);
         }

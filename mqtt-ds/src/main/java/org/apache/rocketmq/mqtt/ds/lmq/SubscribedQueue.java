@@ -86,6 +86,7 @@ final class SubscribedQueue {
         }
         if (reader != null) {
             reader.expect(position);
+            signalChange();
         }
     }
 
@@ -124,6 +125,7 @@ final class SubscribedQueue {
     private void checkFrom(Broker broker, @Nullable Start found) {
         SharedQueueReader reader = broker.isKnown() ? readerAt(broker, ArrivalListener.UNKNOWN) : null;
         if (reader != null) {
+            signalChange();
             reader.checkFrom(found);
         }
     }
@@ -142,6 +144,7 @@ final class SubscribedQueue {
         }
         long generation = reader.logGeneration();
         setSearched(broker, true);
+        signalChange();
         CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
                 .whenComplete((found, fault) -> {
                     if (fault != null || reader.logGeneration() != generation) {
@@ -197,6 +200,11 @@ final class SubscribedQueue {
         subscribers.forEach(subscriber -> subscriber.signal(reader));
     }
 
+    /** The queue expects a message that subscribers cannot get yet. */
+    void signalChange() {
+        subscribers.forEach(subscriber -> subscriber.listener.onChange());
+    }
+
     /** Subscribers may wait to learn whether this queue has messages. */
     void signalNothingNew() {
         subscribers.forEach(subscriber -> subscriber.executor.execute(subscriber.listener::onNothingNew));
@@ -240,6 +248,7 @@ final class SubscribedQueue {
         }
 
         void signal(SharedQueue queue) {
+            listener.onChange();
             if (pending.add(queue)) {
                 executor.execute(() -> {
                     pending.remove(queue); // first, so that messages that arrive during the call are signalled again
