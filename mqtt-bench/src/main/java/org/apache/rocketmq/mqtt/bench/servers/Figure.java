@@ -43,8 +43,13 @@ enum Figure {
         return isTime() ? gateway / other : other / gateway;
     }
 
-    /** For example "1.5 ms" or "4,200/s". */
-    String text(double value) {
-        return isTime() ? Spread.rounded(value / 1000) + " ms" : Spread.rounded(value) + "/s";
+    /** The median with the range of the rounds, for example "1.5 ms (0.9–1.6)" or "4,200/s (4,000–4,300)". */
+    String text(Spread spread) {
+        return number(spread.median()) + (isTime() ? " ms" : "/s") + " (" + number(spread.lowest()) + "–"
+                + number(spread.highest()) + ")";
+    }
+
+    private String number(double value) {
+        return Spread.rounded(isTime() ? value / 1000 : value);
     }
 }

@@ -86,8 +86,8 @@ final class Results {
         return values;
     }
 
-    Optional<Spread> gateway(Row row, State state) {
-        return Spread.of(valuesByRound(row, state, Server.GATEWAY).values());
+    Optional<Spread> measured(Row row, State state, Server server) {
+        return Spread.of(valuesByRound(row, state, server).values());
     }
 
     /** How many times as fast as this gateway the other server was in the same round. */

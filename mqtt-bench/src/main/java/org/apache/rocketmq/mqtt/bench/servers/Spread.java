@@ -23,11 +23,6 @@ record Spread(double lowest, double median, double highest) {
         return Optional.of(new Spread(sorted.get(0), median, sorted.get(last)));
     }
 
-    /** For example "1.3 (0.9–1.6)". */
-    String text() {
-        return rounded(median) + " (" + rounded(lowest) + "–" + rounded(highest) + ")";
-    }
-
     /** With two digits that count, for example "0.39", "5.7" and "12,000". */
     static String rounded(double value) {
         BigDecimal number = BigDecimal.valueOf(value).round(DIGITS);

@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.apache.rocketmq.mqtt.bench.servers.Results.Row;
 import org.apache.rocketmq.mqtt.bench.servers.Results.State;
 
-/** Writes the comparison in Markdown. */
+/** Writes the figures of each server in Markdown. */
 final class Table {
     private Table() {}
 
@@ -43,9 +43,6 @@ final class Table {
         if (!row.workload().suits(server)) {
             return row.workload().command(server);
         }
-        return (server == Server.GATEWAY
-                        ? results.gateway(row, state).map(spread -> row.figure().text(spread.median()))
-                        : results.speed(row, state, server).map(Spread::text))
-                .orElse("failed");
+        return results.measured(row, state, server).map(row.figure()::text).orElse("failed");
     }
 }

@@ -63,13 +63,13 @@ class ResultsTest {
                 .containsExactly(
                         "| work | figure | server | this gateway | RocketMQ SDK | HiveMQ CE | Moquette |",
                         "|---|---|---|---|---|---|---|",
-                        "| 10 pairs of clients, 1,000 messages/s | median | cold | 1.5 ms | 0.5 (0.5–0.5) | failed"
-                                + " | failed |",
+                        "| 10 pairs of clients, 1,000 messages/s | median | cold | 1.5 ms (1.5–1.5) | 3.0 ms (3.0–3.0)"
+                                + " | failed | failed |",
                         "| 10 pairs of clients, 1,000 messages/s | median | warm | failed | failed | failed | failed |",
                         "| 1 publisher, 500 subscribers | delivered | cold | failed | (needs 500 consumer groups) |"
                                 + " failed | failed |",
-                        "| 1 publisher, 500 subscribers | delivered | warm | 100,000/s | (needs 500 consumer groups)"
-                                + " | 1.0 (0.5–1.5) | failed |");
+                        "| 1 publisher, 500 subscribers | delivered | warm | 100,000/s (100,000–100,000)"
+                                + " | (needs 500 consumer groups) | 100,000/s (50,000–150,000) | failed |");
     }
 
     @Test
