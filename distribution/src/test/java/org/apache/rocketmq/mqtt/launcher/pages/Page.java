@@ -22,22 +22,28 @@ import java.util.stream.Stream;
  * @param text without code blocks
  * @param blocks fenced code blocks, in their order
  */
-record Page(Path path, List<String> text, List<Block> blocks) {
+public record Page(Path path, List<String> text, List<Block> blocks) {
 
     static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
+    private static final Pattern INLINE_CODE = Pattern.compile("`([^`]+)`");
 
     /** @param language as the page states it, may be empty */
-    record Block(Path page, String language, List<String> lines) {
+    public record Block(Path page, String language, List<String> lines) {
         @Override
         public String toString() {
             return page + ": " + lines.get(0);
         }
 
-        String content() {
+        public String content() {
             return String.join("\n", lines) + "\n";
         }
+    }
+
+    /** @param path relative to the repository */
+    public static Page of(String path) throws IOException {
+        return parse(Path.of(path), Files.readAllLines(REPOSITORY.resolve(path)));
     }
 
     /** All pages, by path. */
@@ -92,9 +98,18 @@ record Page(Path path, List<String> text, List<Block> blocks) {
 
     /** Targets of the links, as written. */
     List<String> links() {
+        return find(LINK);
+    }
+
+    List<String> inlineCode() {
+        return find(INLINE_CODE);
+    }
+
+    /** The first group of each match in the lines of the text. */
+    List<String> find(Pattern pattern) {
         return text.stream()
-                .flatMap(line -> LINK.matcher(line).results())
-                .map(link -> link.group(1))
+                .flatMap(line -> pattern.matcher(line).results())
+                .map(match -> match.group(1))
                 .toList();
     }
 
