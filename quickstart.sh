@@ -10,7 +10,7 @@ usage: ./quickstart.sh [--port N] [--namesrv-port N] [--broker-port N] [--admin-
   --port N           MQTT (1883)
   --namesrv-port N   RocketMQ name server (9876)
   --broker-port N    RocketMQ broker (10911; takes N-2, too)
-  --admin-port N     /metrics, /healthz, /readyz (9090)
+  --admin-port N     web console, REST API, /metrics (9090)
   --stop-after       stops the gateway at the end; without it, it is left running
 
 needs: a JDK, 17 or later (PATH or JAVA_HOME), and for the first build Maven 3.8.7 or later

@@ -10,7 +10,7 @@ final class AdminKeys {
     static final KeyGroup MONITORING = new KeyGroup(CONNECT, "Monitoring");
     static final Key<Integer> PORT = MONITORING
             .key("exporterPort", "9090", Syntax.number(0, 65_535))
-            .describe("HTTP port for `/metrics`, `/status`, `/healthz` and `/readyz`; 0: any free port.");
+            .describe("HTTP port of the console, the REST API and the monitoring pages; 0: any free port.");
     static final Key<String> ADDRESS = MONITORING
             .key("exporterAddress", "127.0.0.1", Syntax.host())
             .describe("Address on which that port listens; if other hosts can reach it, set `adminToken` too.");
