@@ -34,6 +34,14 @@ public interface InboundFlow {
 
     boolean isHeldFor(HoldReason reason);
 
+    /** Whether the gateway has paused reading to slow the client, so that it does not notice the client's packets. */
+    default boolean isThrottled() {
+        return isHeldFor(HoldReason.UNANSWERED)
+                || isHeldFor(HoldReason.LOOP_FULL)
+                || isHeldFor(HoldReason.RATE)
+                || isHeldFor(HoldReason.OVERLOAD);
+    }
+
     /** Lets an MQTT 5.0 client set aliases only for topics up to this length, since each stays in memory. */
     void limitAliases(int maxTopicLength);
 }

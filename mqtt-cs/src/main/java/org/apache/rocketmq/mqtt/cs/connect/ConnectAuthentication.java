@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.connect;
 
-import io.netty.channel.Channel;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -9,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectAuthentication {
 
     private final Authenticator authenticator;
-    private final Channel channel;
+    private final SessionOwner owner;
     private final Credentials credentials;
     /** Begins another exchange with the same method; null if the client named none. */
     private final @Nullable Supplier<@Nullable AuthExchange> beginExchange;
@@ -34,12 +34,12 @@ final class ConnectAuthentication {
 
     /** @param method Authentication Method of the CONNECT; null if it has none */
     ConnectAuthentication(
-            Authenticator authenticator, Channel channel, Credentials credentials, @Nullable String method) {
+            Authenticator authenticator, SessionOwner owner, Credentials credentials, @Nullable String method) {
         this.authenticator = authenticator;
-        this.channel = channel;
+        this.owner = owner;
         this.credentials = credentials;
         this.beginExchange =
-                method == null ? null : () -> AuthExchange.begin(authenticator, channel, method, credentials);
+                method == null ? null : () -> AuthExchange.begin(authenticator, owner, method, credentials);
     }
 
     /** To be called first. Returns false if no authenticator knows the method. */
@@ -60,7 +60,7 @@ final class ConnectAuthentication {
             Consumer<Verdict> onDone,
             Consumer<Throwable> onFailure) {
         if (exchange == null) {
-            PortCall.call(channel, () -> authenticator.authenticate(credentials), onDone, onFailure);
+            PortCall.call(owner, () -> authenticator.authenticate(credentials), onDone, onFailure);
             return;
         }
         exchange.next(

@@ -170,7 +170,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 id, connect.login().username(), connect.login().password(), origin.address(), origin.certificate());
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
         ConnectAuthentication authentication =
-                new ConnectAuthentication(node.ports().authenticator(), channel, credentials, method);
+                new ConnectAuthentication(node.ports().authenticator(), new ChannelOwner(channel), credentials, method);
         if (authentication.begin()) {
             authenticate(authentication, connect, id, connect.properties().binary(Property.AUTHENTICATION_DATA));
         } else {

@@ -4,11 +4,13 @@ package org.apache.rocketmq.mqtt.cs.session;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 
 /**
  * Handles the client's acknowledgements of messages. One with an unused packet id is late and harmless. One that does
@@ -16,16 +18,22 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
  */
 final class AckFlow {
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final SessionDelivery delivery;
+    private final Counter acks;
+    private final Tracer tracer;
 
-    AckFlow(SessionHandler session) {
-        this.session = session;
+    AckFlow(ClientConnection connection, SessionDelivery delivery, Counter acks, Tracer tracer) {
+        this.connection = connection;
+        this.delivery = delivery;
+        this.acks = acks;
+        this.tracer = tracer;
     }
 
     void onPubAck(int packetId) {
         if (isValid(PacketType.PUBACK, packetId)) {
             acknowledged(packetId);
-            session.delivery.pubAck(packetId);
+            delivery.pubAck(packetId);
         }
     }
 
@@ -39,31 +47,30 @@ final class AckFlow {
         }
         if (ReasonCode.isError(reasonCode)) {
             acknowledged(packetId);
-            session.delivery.pubComp(packetId);
+            delivery.pubComp(packetId);
             return;
         }
-        boolean isKnown = session.delivery.inFlight(packetId) != null;
+        boolean isKnown = delivery.inFlight(packetId) != null;
         int answer = isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND;
-        session.delivery.pubRec(packetId, () -> session.send(new Ack(PacketType.PUBREL, packetId, answer)));
+        delivery.pubRec(packetId, () -> connection.send(new Ack(PacketType.PUBREL, packetId, answer)));
     }
 
     void onPubComp(int packetId) {
         if (isValid(PacketType.PUBCOMP, packetId)) {
             acknowledged(packetId);
-            session.delivery.pubComp(packetId);
+            delivery.pubComp(packetId);
         }
     }
 
     private void acknowledged(int packetId) {
-        session.node.meters().acks.increment();
-        Tracer tracer = session.node.ports().tracer();
+        acks.increment();
         if (tracer.isActive()) {
-            tracer.add(TraceStep.ofAcknowledgement(session.client.id(), packetId));
+            tracer.add(TraceStep.ofAcknowledgement(connection.client().id(), packetId));
         }
     }
 
     private boolean isValid(PacketType received, int packetId) {
-        Delivery message = session.delivery.inFlight(packetId);
+        Delivery message = delivery.inFlight(packetId);
         if (message == null) {
             return true;
         }
@@ -74,7 +81,7 @@ final class AckFlow {
         if (received == expected || isRepeated) {
             return true;
         }
-        session.reject(new Fault(
+        connection.reject(new Fault(
                 Fault.Kind.WRONG_ACK, received + " for packet id " + packetId + " (expected: " + expected + ")"));
         return false;
     }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.ArrayDeque;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The acknowledgements of one QoS. Sends them in the order of the PUBLISH packets, even if the store completes in
@@ -12,13 +12,16 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
  */
 final class AckQueue {
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
     private final PacketType type;
-    private final ArrayDeque<PendingAck> pending = new ArrayDeque<>(0);
+
+    // A linked list, because it needs no memory while the client is idle.
+    private @Nullable PendingAck first;
+    private @Nullable PendingAck last;
 
     /** @param type PUBACK or PUBREC */
-    AckQueue(SessionHandler session, PacketType type) {
-        this.session = session;
+    AckQueue(ClientConnection connection, PacketType type) {
+        this.connection = connection;
         this.type = type;
     }
 
@@ -27,6 +30,7 @@ final class AckQueue {
         private final int packetId;
         private boolean answered;
         private int reasonCode;
+        private @Nullable PendingAck next;
 
         private PendingAck(int packetId) {
             this.packetId = packetId;
@@ -45,21 +49,34 @@ final class AckQueue {
         private void answer(int code) {
             answered = true;
             reasonCode = code;
-            while (!pending.isEmpty() && pending.element().answered) {
-                PendingAck first = pending.remove();
-                session.send(new Ack(type, first.packetId, first.reasonCode));
-            }
+            sendAnswered();
         }
     }
 
     PendingAck add(int packetId) {
         PendingAck ack = new PendingAck(packetId);
-        pending.add(ack);
+        if (last == null) {
+            first = ack;
+        } else {
+            last.next = ack;
+        }
+        last = ack;
         return ack;
     }
 
+    private void sendAnswered() {
+        while (first != null && first.answered) {
+            PendingAck ack = first;
+            first = ack.next;
+            if (first == null) {
+                last = null;
+            }
+            connection.send(new Ack(type, ack.packetId, ack.reasonCode));
+        }
+    }
+
     boolean contains(int packetId) {
-        for (PendingAck ack : pending) {
+        for (PendingAck ack = first; ack != null; ack = ack.next) {
             if (ack.packetId == packetId) {
                 return true;
             }
@@ -68,6 +85,6 @@ final class AckQueue {
     }
 
     boolean isEmpty() {
-        return pending.isEmpty();
+        return first == null;
     }
 }

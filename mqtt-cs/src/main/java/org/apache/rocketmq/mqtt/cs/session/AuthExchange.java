@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.channel.Channel;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -10,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Done;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Exchange;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Auth;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.jspecify.annotations.Nullable;
@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuthExchange {
 
-    private final Channel channel;
+    private final SessionOwner owner;
     private final String method;
     private final Exchange exchange;
 
-    private AuthExchange(Channel channel, String method, Exchange exchange) {
-        this.channel = channel;
+    private AuthExchange(SessionOwner owner, String method, Exchange exchange) {
+        this.owner = owner;
         this.method = method;
         this.exchange = exchange;
     }
 
     /** Returns null if the authenticator does not know the method. */
     public static @Nullable AuthExchange begin(
-            Authenticator authenticator, Channel channel, String method, Credentials credentials) {
+            Authenticator authenticator, SessionOwner owner, String method, Credentials credentials) {
         Exchange exchange = authenticator.begin(method, credentials);
-        return exchange == null ? null : new AuthExchange(channel, method, exchange);
+        return exchange == null ? null : new AuthExchange(owner, method, exchange);
     }
 
     public String method() {
@@ -50,7 +50,7 @@ public final class AuthExchange {
     public void next(
             @Nullable Payload data, Consumer<Auth> onContinue, Consumer<Done> onDone, Consumer<Throwable> onFailure) {
         PortCall.call(
-                channel,
+                owner,
                 () -> exchange.next(data),
                 step -> {
                     if (step instanceof Continue more) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,6 +74,14 @@ public final class ConnectionRegistry {
             return owner instanceof ChannelOwner connection
                     ? ConnectionOrigin.of(connection.channel()).address()
                     : "";
+        }
+
+        /** The port to which the client has connected; 0 for a shared group. */
+        int localPort() {
+            return owner instanceof ChannelOwner connection
+                            && connection.channel().localAddress() instanceof InetSocketAddress local
+                    ? local.getPort()
+                    : 0;
         }
 
         private void takenOver(Successor by) {

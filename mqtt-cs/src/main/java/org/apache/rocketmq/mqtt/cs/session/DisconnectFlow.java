@@ -19,21 +19,24 @@ final class DisconnectFlow {
     /** A client that accepts only smaller packets is not sent the reason as text. */
     private static final int LARGEST_REASON = 2_048;
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final String serverReference;
     private boolean told;
     /** Session expiry that the client chose in its DISCONNECT; null: that of its CONNECT. */
     @Nullable
     Long newExpirySeconds;
 
-    DisconnectFlow(SessionHandler session) {
-        this.session = session;
+    /** @param serverReference other gateways, to which clients are referred when this one stops; empty: none */
+    DisconnectFlow(ClientConnection connection, String serverReference) {
+        this.connection = connection;
+        this.serverReference = serverReference;
     }
 
     /** @return null if the packet is valid */
     @Nullable
     Fault check(Disconnect packet) {
         Long expirySeconds = packet.expirySeconds();
-        boolean expiredAtOnce = session.client.requested().number(Property.SESSION_EXPIRY, 0) == 0;
+        boolean expiredAtOnce = connection.client().requested().number(Property.SESSION_EXPIRY, 0) == 0;
         return expirySeconds != null && expirySeconds != 0 && expiredAtOnce
                 ? new Fault(Fault.Kind.PROTOCOL, "DISCONNECT changes a session expiry of 0 (expected: no change)")
                 : null;
@@ -52,12 +55,6 @@ final class DisconnectFlow {
         return newExpirySeconds != null && newExpirySeconds == 0;
     }
 
-    /** To be called once, before the session of an accepted client ends. */
-    void ended(DisconnectReason reason, String detail) {
-        tell(reason.reasonCode(), reason.tag());
-        session.node.events().disconnected(session, reason, detail);
-    }
-
     /**
      * Sends a DISCONNECT, if the client's version has one for the gateway [MQTT5-3.14.0-1]. Only the first call does.
      * To be called after the CONNACK and before the session ends.
@@ -66,18 +63,17 @@ final class DisconnectFlow {
      * @param reason never empty: Paho for Python 2.1 reads the reason code only if properties follow it
      */
     void tell(int reasonCode, String reason) {
-        if (!session.client.dialect().isMqtt5() || told || reasonCode == ReasonCode.SUCCESS) {
+        if (!connection.client().dialect().isMqtt5() || told || reasonCode == ReasonCode.SUCCESS) {
             return;
         }
         told = true;
         PacketProperties properties = new PacketProperties();
-        String others = session.node.settings().serverReference();
-        boolean refers = reasonCode == ReasonCode.SERVER_SHUTTING_DOWN && !others.isEmpty();
-        if (session.maxPacketSize >= LARGEST_REASON) {
+        boolean refers = reasonCode == ReasonCode.SERVER_SHUTTING_DOWN && !serverReference.isEmpty();
+        if (connection.client().requested().maxPacketSize() >= LARGEST_REASON) {
             properties
                     .with(Property.REASON_STRING, LogText.of(reason))
-                    .with(Property.SERVER_REFERENCE, refers ? others : null);
+                    .with(Property.SERVER_REFERENCE, refers ? serverReference : null);
         }
-        session.send(new OutgoingPacket.Disconnect(refers ? ReasonCode.USE_ANOTHER_SERVER : reasonCode, properties));
+        connection.send(new OutgoingPacket.Disconnect(refers ? ReasonCode.USE_ANOTHER_SERVER : reasonCode, properties));
     }
 }

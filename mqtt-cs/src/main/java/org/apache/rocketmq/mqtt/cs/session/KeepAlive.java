@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +16,18 @@ final class KeepAlive implements Runnable {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final EventExecutor loop;
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final InboundFlow inbound;
     private final long timeoutNanos;
     private long receivedAt;
     private boolean expired;
     private @Nullable Future<?> timer;
 
     /** @param seconds more than 0 */
-    KeepAlive(SessionHandler session, int seconds) {
-        this.loop = session.loop.executor();
-        this.session = session;
+    KeepAlive(ClientConnection connection, InboundFlow inbound, int seconds) {
+        this.loop = connection.executor();
+        this.connection = connection;
+        this.inbound = inbound;
         this.timeoutNanos = TimeUnit.SECONDS.toNanos(seconds) * 3 / 2;
     }
 
@@ -45,7 +48,7 @@ final class KeepAlive implements Runnable {
 
     @Override
     public void run() {
-        if (!session.isReading()) {
+        if (inbound.isThrottled()) {
             received(); // the client may have sent packets that the gateway has not read
         }
         long left = receivedAt + timeoutNanos - loop.ticker().nanoTime();
@@ -56,7 +59,7 @@ final class KeepAlive implements Runnable {
             expired = true;
             schedule(RECHECK_NANOS);
         } else {
-            session.close(
+            connection.close(
                     DisconnectReason.KEEP_ALIVE,
                     "no packet for " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms");
         }

@@ -25,7 +25,7 @@ final class LastAcks {
 
     final DisconnectReason reason;
     private final SessionDelivery delivery;
-    private final @Nullable SessionWriter writer;
+    private final SessionWriter writer;
     private final Runnable close;
     private @Nullable Future<?> timer;
     private boolean ignoresOthers;
@@ -39,7 +39,7 @@ final class LastAcks {
     LastAcks(
             DisconnectReason reason,
             SessionDelivery delivery,
-            @Nullable SessionWriter writer,
+            SessionWriter writer,
             Runnable close,
             @Nullable LastAcks before) {
         this.reason = reason;
@@ -73,12 +73,12 @@ final class LastAcks {
 
     /** To be called after each packet. */
     void check() {
-        boolean mayComeAgain = writer != null || DeliveryReport.hasSharedSubscriptions(delivery);
+        boolean mayComeAgain = writer.isStored() || DeliveryReport.hasSharedSubscriptions(delivery);
         if (isComplete || isCancelled || (mayComeAgain && DeliveryReport.inflightCount(delivery) > 0)) {
             return;
         }
         isComplete = true;
-        if (reason == DisconnectReason.SHUTDOWN && writer != null) {
+        if (reason == DisconnectReason.SHUTDOWN && writer.isStored()) {
             // this gateway may be gone when the client's next gateway asks for the changes
             CompletionStage<Void> unused = writer.flushAll().whenComplete((stored, fault) -> finish());
         } else {

@@ -61,13 +61,13 @@ public final class LocalClients implements ConnectedClients {
     public CompletionStage<List<Connection>> search(Search search, String after, int most) {
         Network network = search.address() == null ? null : Network.parse(search.address());
         List<Surveyed> found = all(each -> {
-                    Person person = each.session().client.person();
+                    Person person = each.session().client().person();
                     return person.client().value().compareTo(after) > 0
                             && (search.user() == null || search.user().equals(person.user()))
                             && (network == null || network.contains(person.address()));
                 })
                 .stream()
-                .sorted(Comparator.comparing(each -> each.session().client.id()))
+                .sorted(Comparator.comparing(each -> each.session().client().id()))
                 .limit(most)
                 .toList();
         return SessionSurvey.read(found, LocalClients::connection)
@@ -94,7 +94,7 @@ public final class LocalClients implements ConnectedClients {
                         found == null ? List.of() : List.of(found),
                         each -> new Details(
                                 connection(each),
-                                each.session().subscriptions.subscriptions.values().stream()
+                                each.session().subscriptions.all().stream()
                                         .map(LocalClients::subscribed)
                                         .toList(),
                                 DeliveryReport.inflight(each.session().delivery),
@@ -112,8 +112,8 @@ public final class LocalClients implements ConnectedClients {
     }
 
     private static Connection connection(Surveyed each) {
-        SessionHandler session = each.session();
-        ConnectedClient client = session.client;
+        Session session = each.session();
+        ConnectedClient client = session.client();
         return new Connection(
                 client.id(),
                 each.slot().claim().epoch(),
@@ -139,15 +139,16 @@ public final class LocalClients implements ConnectedClients {
 
     @Override
     public CompletionStage<List<Publisher>> publishers() {
-        return SessionSurvey.read(all(each -> true), each -> publisher(each.session()));
+        return SessionSurvey.read(all(each -> true), LocalClients::publisher);
     }
 
-    private static @Nullable Publisher publisher(SessionHandler session) {
+    private static @Nullable Publisher publisher(Surveyed each) {
+        Session session = each.session();
         PublishRate rate = session.publishes.rate;
-        long now = session.loop.executor().ticker().nanoTime();
+        long now = each.loop().ticker().nanoTime();
         return rate == null || rate.messagesPerSecond(now) == 0
                 ? null
-                : new Publisher(session.client.id(), rate.messagesPerSecond(now), rate.bytesPerSecond(now));
+                : new Publisher(session.client().id(), rate.messagesPerSecond(now), rate.bytesPerSecond(now));
     }
 
     @Override
@@ -159,13 +160,12 @@ public final class LocalClients implements ConnectedClients {
                         found.stream().flatMap(List::stream).limit(most).toList());
     }
 
-    private static @Nullable List<Subscriber> subscribersIn(SessionHandler session, List<TopicFilter> filters) {
-        Map<TopicFilter, SubscriptionState> subscriptions = session.subscriptions.subscriptions;
+    private static @Nullable List<Subscriber> subscribersIn(Session session, List<TopicFilter> filters) {
         List<Subscriber> found = new ArrayList<>(0);
         for (TopicFilter filter : filters) {
-            SubscriptionState subscription = subscriptions.get(filter);
+            SubscriptionState subscription = session.subscriptions.find(filter);
             if (subscription != null) {
-                found.add(new Subscriber(session.client.id(), filter, subscription.wanted.qos()));
+                found.add(new Subscriber(session.client().id(), filter, subscription.wanted.qos()));
             }
         }
         return found.isEmpty() ? null : found;

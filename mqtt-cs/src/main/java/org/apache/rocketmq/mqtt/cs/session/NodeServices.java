@@ -24,7 +24,8 @@ public record NodeServices(
         PendingWrites pendingWrites,
         ConnectionLimiter connectionLimiter,
         OverloadMonitor overload,
-        SessionEvents events) {
+        SubscribeChecks subscribeChecks,
+        NodeEvents events) {
 
     public static NodeServices of(ConnectSettings settings, Ports ports) {
         SessionMeters meters = new SessionMeters(ports.meters());
@@ -58,6 +59,7 @@ public record NodeServices(
                 pendingWrites,
                 connectionLimiter,
                 overload,
-                new SessionEvents(ports, registry, settings));
+                new SubscribeChecks(permissions, settings.maxSubscriptionsPerClient()),
+                new NodeEvents(ports, registry));
     }
 }

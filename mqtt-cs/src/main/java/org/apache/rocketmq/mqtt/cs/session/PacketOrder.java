@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +29,13 @@ final class PacketOrder {
     /** Clients close the connection if the PINGRESP is late. */
     private static final Duration LONGEST_PING_WAIT = Duration.ofMillis(250);
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final PendingRequests requests;
+    private final Session session;
     private final Consumer<Object> apply;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     private KnownMessages known = KnownMessages.NOT_AWAITED;
     private @Nullable Future<?> pingTimer;
-    private final ArrayDeque<UnsubAck> unsubAcks = new ArrayDeque<>(0);
     /** Whether the client has published, or has resumed its session, since its last SUBSCRIBE. */
     private boolean published;
     /** Whether the next PUBLISH must wait until the last one is stored. */
@@ -54,7 +54,9 @@ final class PacketOrder {
     }
 
     /** @param apply lets an input take effect */
-    PacketOrder(SessionHandler session, Consumer<Object> apply) {
+    PacketOrder(ClientConnection connection, PendingRequests requests, Session session, Consumer<Object> apply) {
+        this.connection = connection;
+        this.requests = requests;
         this.session = session;
         this.apply = apply;
     }
@@ -66,11 +68,11 @@ final class PacketOrder {
         } else {
             Waiting added = new Waiting(input, sizeOf(input));
             waiting.add(added);
-            session.requests.add(added.size);
+            requests.add(added.size);
             if (input instanceof Packet.PingReq && pingTimer == null) {
-                pingTimer = session.schedule(this::answerPings, LONGEST_PING_WAIT);
+                pingTimer = connection.schedule(this::answerPings, LONGEST_PING_WAIT);
             } else if (input instanceof Packet.Subscribe subscribe) {
-                session.subscriptions.onQueued(subscribe);
+                session.subscribes.onQueued(subscribe);
             }
         }
     }
@@ -89,7 +91,7 @@ final class PacketOrder {
         waiting.removeIf(each -> each.input instanceof Packet.PingReq);
         for (Waiting ping : pings) {
             apply.accept(ping.input);
-            session.requests.answered(ping.size);
+            requests.answered(ping.size);
         }
         proceed();
     }
@@ -106,7 +108,7 @@ final class PacketOrder {
                 try {
                     start(next.input);
                 } finally {
-                    session.requests.answered(next.size);
+                    requests.answered(next.size);
                 }
             }
         } finally {
@@ -130,25 +132,15 @@ final class PacketOrder {
         published = true;
     }
 
-    /** Keeps the answer to the UNSUBSCRIBE that has just started. */
-    void answerLater(UnsubAck answer) {
-        unsubAcks.add(answer);
-    }
-
-    /** An UNSUBSCRIBE is stored, and so are the earlier ones: their answers go first. */
-    void unsubscribed() {
-        session.send(unsubAcks.remove());
-        proceed();
-    }
-
     private boolean mayStart(Object input) {
-        boolean isSubscribing = session.subscriptions.isSubscribing();
+        boolean isSubscribing = session.subscribes.isSubscribing();
+        boolean isUnsubscribing = session.unsubscribes.isUnsubscribing();
         boolean isStoring = session.publishes.isStoring();
         if (input instanceof Packet.Subscribe subscribe) {
-            if (isStoring || !unsubAcks.isEmpty()) {
+            if (isStoring || isUnsubscribing) {
                 return false;
             }
-            if (session.subscriptions.changesExisting(subscribe)) {
+            if (session.subscriptions.areChangedBy(subscribe)) {
                 return !isSubscribing && areKnownMessagesSent();
             }
             return !published || areKnownMessagesSent();
@@ -167,11 +159,11 @@ final class PacketOrder {
         // An older retained message must not follow the client's own. Only one that was sent outlasts the connection.
         boolean followsRetained = input instanceof Packet.Publish
                 ? !published
-                : input instanceof DisconnectReason && session.writer != null;
+                : input instanceof DisconnectReason && connection.client().isStored();
         if (followsRetained && session.delivery.hasRetainedToSend()) {
-            return !isSubscribing && unsubAcks.isEmpty() && areKnownMessagesSent();
+            return !isSubscribing && !isUnsubscribing && areKnownMessagesSent();
         }
-        return !isSubscribing && unsubAcks.isEmpty() && !(input instanceof Fault && isStoring);
+        return !isSubscribing && !isUnsubscribing && !(input instanceof Fault && isStoring);
     }
 
     /** Stored messages must go out under the subscriptions that the client had when they were stored. */
@@ -188,7 +180,7 @@ final class PacketOrder {
 
     private int sizeOf(Object input) {
         if (input instanceof Packet.Publish publish) {
-            return publish.message(session.client.id()).weight();
+            return publish.message(connection.client().id()).weight();
         }
         if (input instanceof Packet.Subscribe subscribe) {
             return subscribe.requests().stream()
@@ -224,7 +216,7 @@ final class PacketOrder {
     void close() {
         stopped = true;
         while (!waiting.isEmpty()) {
-            session.requests.answered(waiting.remove().size);
+            requests.answered(waiting.remove().size);
         }
     }
 }

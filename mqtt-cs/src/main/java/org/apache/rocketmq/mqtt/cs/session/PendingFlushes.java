@@ -6,20 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 
-/** Flushes the sessions of one event loop that have sent packets, each once, after the loop's current task. */
+/** Flushes the connections of one event loop that have sent packets, each once, after the loop's current task. */
 final class PendingFlushes implements Runnable {
 
     private final EventExecutor loop;
-    private List<SessionHandler> written = new ArrayList<>();
+    private List<Output> written = new ArrayList<>();
+
+    /** A connection with packets that are written and not flushed. */
+    interface Output {
+        void flush();
+    }
 
     PendingFlushes(EventExecutor loop) {
         this.loop = loop;
     }
 
-    /** To be called once for each session until it is flushed. */
-    void add(SessionHandler session) {
+    /** To be called once for each connection until it is flushed. */
+    void add(Output output) {
         assert loop.inEventLoop();
-        written.add(session);
+        written.add(output);
         if (written.size() == 1) {
             PortCall.execute(loop, this);
         }
@@ -27,8 +32,8 @@ final class PendingFlushes implements Runnable {
 
     @Override
     public void run() {
-        List<SessionHandler> now = written;
+        List<Output> now = written;
         written = new ArrayList<>(); // a flush may cause further packets
-        now.forEach(SessionHandler::flush);
+        now.forEach(Output::flush);
     }
 }

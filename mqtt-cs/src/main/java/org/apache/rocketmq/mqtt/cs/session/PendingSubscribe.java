@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
@@ -20,7 +21,8 @@ final class PendingSubscribe {
     /** The topic filters in the order of the packet. */
     final List<Request> requests;
 
-    int undecided;
+    private final Consumer<PendingSubscribe> onDecided;
+    private int undecided;
 
     /** Null until all requests are decided. */
     RetainedSender.@Nullable Prefetch retained;
@@ -52,6 +54,18 @@ final class PendingSubscribe {
             this.wanted = wanted;
         }
 
+        /**
+         * To be called once.
+         *
+         * @param result {@link ReasonCode#SUCCESS} if the subscription is granted, or an error
+         */
+        void decide(int result) {
+            code = result == ReasonCode.SUCCESS ? wanted.qos().level() : result;
+            if (--packet.undecided == 0) {
+                packet.onDecided.accept(packet);
+            }
+        }
+
         /** [MQTT5-3.3.1-9] [MQTT5-3.3.1-10] [MQTT5-3.3.1-11] */
         boolean wantsRetained() {
             return switch (wanted.retained()) {
@@ -62,7 +76,9 @@ final class PendingSubscribe {
         }
     }
 
-    PendingSubscribe(Subscribe packet) {
+    /** @param onDecided called once, when all requests are decided */
+    PendingSubscribe(Subscribe packet, Consumer<PendingSubscribe> onDecided) {
+        this.onDecided = onDecided;
         this.packetId = packet.packetId();
         this.order = OrderBy.wantedBy(packet.userProperties());
         this.requests = packet.requests().stream()

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -16,10 +17,11 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
@@ -28,7 +30,9 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.Ack;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.AckQueue.PendingAck;
+import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.PublishPermit.StoreAttempt;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +49,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class PublishFlow {
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final SessionWriter writer;
+    private final PendingRequests requests;
+    private final Runnable onFinished;
+    private final ConnectSettings settings;
+    private final SessionMeters meters;
+    private final PauseDetector pauses;
     private final Origin.Published origin;
     private final PublishStore store;
     private final Permissions permissions;
@@ -54,8 +64,8 @@ final class PublishFlow {
     private final AckQueue pubRecs;
     /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
     private final BitSet unreleased = new BitSet(0);
-    /** The same of earlier connections, with the keys of the messages, which may be stored. */
-    private final Map<Integer, String> earlierUnreleased = new HashMap<>(0);
+    /** The same of earlier connections, with the keys of the messages, which may be stored. Only shrinks. */
+    private Map<Integer, String> earlierUnreleased = Collections.emptyMap();
 
     private final PublishHistory history = new PublishHistory();
     private PublishPermit permit;
@@ -68,20 +78,35 @@ final class PublishFlow {
     @Nullable
     PublishRate rate;
 
-    PublishFlow(SessionHandler session, Claim claim, PublishPermit permit) {
-        this.session = session;
-        this.origin = new Origin.Published(claim);
-        this.permit = permit;
-        this.store = session.node.store();
-        this.permissions = session.node.permissions();
-        this.tracer = session.node.ports().tracer();
-        this.pubAcks = new AckQueue(session, PacketType.PUBACK);
-        this.pubRecs = new AckQueue(session, PacketType.PUBREC);
+    /** @param onFinished called whenever the store has finished a message */
+    PublishFlow(
+            ClientConnection connection,
+            NodeServices node,
+            ConnectionSlot slot,
+            SessionWriter writer,
+            PendingRequests requests,
+            Runnable onFinished) {
+        this.connection = connection;
+        this.writer = writer;
+        this.requests = requests;
+        this.onFinished = onFinished;
+        this.origin = new Origin.Published(slot.claim());
+        this.permit = slot.permit;
+        this.settings = node.settings();
+        this.meters = node.meters();
+        this.store = node.store();
+        this.permissions = node.permissions();
+        this.pauses = node.ports().stalls();
+        this.tracer = node.ports().tracer();
+        this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
+        this.pubRecs = new AckQueue(connection, PacketType.PUBREC);
     }
 
     /** @param received QoS 2 messages that earlier connections received and the client has not released */
     void resume(Map<Integer, String> received) {
-        earlierUnreleased.putAll(received);
+        if (!received.isEmpty()) {
+            earlierUnreleased = new HashMap<>(received);
+        }
     }
 
     boolean isStoring() {
@@ -112,11 +137,11 @@ final class PublishFlow {
         countForRate(publish);
         if (tracer.isActive()) {
             tracer.add(TraceStep.ofPublish(
-                    Kind.RECEIVED, session.client.id(), publish.topic(), publish.qos(), publish.packetId()));
+                    Kind.RECEIVED, connection.client().id(), publish.topic(), publish.qos(), publish.packetId()));
         }
         int packetId = publish.packetId();
         if (publish.qos() == Qos.EXACTLY_ONCE && unreleased.get(packetId)) {
-            session.node.meters().published(publish.qos()).increment();
+            meters.published(publish.qos()).increment();
             if (!pubRecs.contains(packetId)) {
                 pubRecs.add(packetId).stored();
             }
@@ -126,12 +151,12 @@ final class PublishFlow {
             return;
         }
         Refusal refusal =
-                permissions.publish(session.client.person(), publish.topic(), publish.qos(), publish.retain());
+                permissions.publish(connection.client().person(), publish.topic(), publish.qos(), publish.retain());
         if (refusal != null) {
             refuse(publish, refusal);
             return;
         }
-        session.node.meters().published(publish.qos()).increment();
+        meters.published(publish.qos()).increment();
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, this::store);
             case AT_LEAST_ONCE -> storeAndAcknowledge(publish, pubAcks.add(packetId), this::store);
@@ -149,14 +174,13 @@ final class PublishFlow {
 
     private RecordQueue records() {
         if (records == null) {
-            records = new RecordQueue(
-                    task -> session.schedule(task, session.node.settings().metadataTimeout()));
+            records = new RecordQueue(task -> connection.schedule(task, settings.metadataTimeout()));
         }
         return records;
     }
 
     private void countForRate(Publish publish) {
-        long now = session.loop.executor().ticker().nanoTime();
+        long now = connection.executor().ticker().nanoTime();
         if (rate == null) {
             rate = new PublishRate(now);
         }
@@ -170,13 +194,13 @@ final class PublishFlow {
      * after a reconnect, are always accepted: otherwise each of its connections would end in the same way.
      */
     private boolean exceedsReceiveMaximum() {
-        int most = session.node.settings().protocol().receiveMaximum();
-        boolean isTold =
-                session.client.dialect().isMqtt5() && session.client.requested().wantsLimits();
+        int most = settings.protocol().receiveMaximum();
+        boolean isTold = connection.client().dialect().isMqtt5()
+                && connection.client().requested().wantsLimits();
         if (!isTold || unreleased.cardinality() < most) {
             return false;
         }
-        session.reject(new Fault(
+        connection.reject(new Fault(
                 Fault.Kind.RECEIVE_MAXIMUM,
                 "more than " + most + " messages of QoS 2 not released (expected: at most receiveMaximum)"));
         return true;
@@ -184,7 +208,7 @@ final class PublishFlow {
 
     private void refuse(Publish publish, Refusal refusal) {
         boolean overLimit = refusal.kind() == Refusal.Kind.OVER_LIMIT;
-        if (session.client.dialect().isMqtt5()) {
+        if (connection.client().dialect().isMqtt5()) {
             int reasonCode = overLimit ? ReasonCode.TOPIC_NAME_INVALID : ReasonCode.NOT_AUTHORIZED;
             switch (publish.qos()) {
                 case AT_MOST_ONCE -> {} // has no answer
@@ -192,7 +216,8 @@ final class PublishFlow {
                 case EXACTLY_ONCE -> refuse(publish, pubRecs.add(publish.packetId()), reasonCode);
             }
         } else { // MQTT 3.1.1 has no answer for it [MQTT-3.3.5-2]
-            session.close(overLimit ? DisconnectReason.OVER_LIMIT : DisconnectReason.NOT_AUTHORIZED, refusal.detail());
+            connection.close(
+                    overLimit ? DisconnectReason.OVER_LIMIT : DisconnectReason.NOT_AUTHORIZED, refusal.detail());
         }
     }
 
@@ -200,20 +225,19 @@ final class PublishFlow {
         int packetId = publish.packetId();
         String earlierKey = earlierUnreleased.remove(packetId);
         boolean isNew = earlierKey == null;
-        if (isNew && session.writer != null && earlierUnreleased.size() + unreleased.cardinality() >= MAX_UNRELEASED) {
+        if (isNew && writer.isStored() && earlierUnreleased.size() + unreleased.cardinality() >= MAX_UNRELEASED) {
             Refusal refusal = permissions.reached(
-                    Limit.UNRELEASED, session.client.id(), MAX_UNRELEASED + " messages of QoS 2 not released");
-            session.close(DisconnectReason.PROTOCOL_ERROR, refusal.detail());
+                    Limit.UNRELEASED, connection.client().id(), MAX_UNRELEASED + " messages of QoS 2 not released");
+            connection.close(DisconnectReason.PROTOCOL_ERROR, refusal.detail());
             return;
         }
         unreleased.set(packetId);
         String key = earlierKey != null ? earlierKey : origin.claim().epoch() + "-" + keys++; // epochs are unique
-        StoreAttempt attempt =
-                permit.attempt(key, !isNew, session.node.ports().stalls().now());
+        StoreAttempt attempt = permit.attempt(key, !isNew, pauses.now());
         PendingAck ack = pubRecs.add(packetId);
-        if (isNew && session.writer != null) {
-            session.writer.add(new SessionChange.Received(packetId, key));
-            CompletionStage<Void> recorded = session.writer.flush();
+        if (isNew && writer.isStored()) {
+            writer.add(new SessionChange.Received(packetId, key));
+            CompletionStage<Void> recorded = writer.flush();
             storeAndAcknowledge(
                     publish, ack, message -> records().add(recorded, () -> store.store(message, origin, attempt)));
         } else {
@@ -226,7 +250,7 @@ final class PublishFlow {
         boolean isKnown = earlierUnreleased.containsKey(packetId) || unreleased.get(packetId);
         Ack answer =
                 new Ack(PacketType.PUBCOMP, packetId, isKnown ? ReasonCode.SUCCESS : ReasonCode.PACKET_ID_NOT_FOUND);
-        forget(packetId, () -> session.send(answer));
+        forget(packetId, () -> connection.send(answer));
     }
 
     /** A message without its PUBREC may not be stored, and comes again: its packet id must stay known. */
@@ -243,11 +267,11 @@ final class PublishFlow {
     private void forget(int packetId, Runnable onForgotten) {
         boolean isKnown = earlierUnreleased.remove(packetId) != null || unreleased.get(packetId);
         unreleased.clear(packetId);
-        if (session.writer == null || !isKnown) {
+        if (!isKnown) {
             onForgotten.run();
         } else {
-            session.writer.add(new SessionChange.Forgotten(packetId));
-            session.writer.flush(onForgotten);
+            writer.add(new SessionChange.Forgotten(packetId));
+            writer.flush(onForgotten);
         }
     }
 
@@ -257,11 +281,11 @@ final class PublishFlow {
         if (ack != null && permit.hasEnded()) {
             return; // the connection is closing, and the client will send the message again
         }
-        Message message = publish.message(session.client.id());
+        Message message = publish.message(connection.client().id());
         int size = message.weight();
-        session.requests.add(size);
+        requests.add(size);
         storing++;
-        session.call(
+        connection.call(
                 () -> ack == null ? append.apply(message) : endPermitOnFailure(message, append.apply(message)),
                 stored -> {
                     if (ack != null) {
@@ -280,20 +304,20 @@ final class PublishFlow {
 
     private void finished(int size) {
         storing--;
-        session.requests.answered(size);
-        session.order.proceed();
+        requests.answered(size);
+        onFinished.run();
     }
 
     private void notStored(Publish publish, Message message, @Nullable PendingAck ack, Throwable fault) {
         if (GatewayException.of(fault).category() == Category.UNWANTED) {
             return; // the connection is closing, and the client will send the message again
         }
-        session.node.meters().notStored(message, fault);
+        meters.notStored(message, fault);
         traceFailure(message, fault);
         if (ack != null && canSayRefused(message, fault)) {
             refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED);
         } else if (ack != null) { // the client sends the message again on its next connection [MQTT-4.8.0-2]
-            session.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
+            connection.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
         }
     }
 
@@ -301,7 +325,7 @@ final class PublishFlow {
         if (tracer.isActive()) {
             tracer.add(TraceStep.of(
                     Kind.NOT_STORED,
-                    session.client.id(),
+                    connection.client().id(),
                     message.topic().value(),
                     message.qos(),
                     String.valueOf(GatewayException.of(fault).getMessage())));
@@ -313,7 +337,7 @@ final class PublishFlow {
      * refused if the client has connected elsewhere: then it must be sent again.
      */
     private boolean canSayRefused(Message message, Throwable fault) {
-        return session.client.dialect().isMqtt5()
+        return connection.client().dialect().isMqtt5()
                 && !message.retain()
                 && GatewayException.of(fault).category() == Category.REFUSED;
     }

@@ -5,7 +5,9 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.TokenBucket;
+import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Publish;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +21,20 @@ final class PublishRateLimiter {
     /** A shorter pause would cost more timers than it is worth. */
     private static final Duration MIN_PAUSE = Duration.ofMillis(10);
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final InboundFlow inbound;
+    private final Permissions permissions;
     private final @Nullable TokenBucket messages;
     private final @Nullable TokenBucket bytes;
     private long messagesFullAt = TokenBucket.FULL;
     private long bytesFullAt = TokenBucket.FULL;
     private @Nullable Future<?> timer;
 
-    private PublishRateLimiter(SessionHandler session, ClientLimits limits) {
-        this.session = session;
+    private PublishRateLimiter(
+            ClientConnection connection, InboundFlow inbound, Permissions permissions, ClientLimits limits) {
+        this.connection = connection;
+        this.inbound = inbound;
+        this.permissions = permissions;
         this.messages = bucket(limits.maxPublishesPerSecond());
         this.bytes = bucket(limits.maxPublishBytesPerSecond());
     }
@@ -37,14 +44,14 @@ final class PublishRateLimiter {
     }
 
     /** Returns null if there are no limits. */
-    static @Nullable PublishRateLimiter of(SessionHandler session) {
-        ClientLimits limits = session.node.settings().clientLimits();
+    static @Nullable PublishRateLimiter of(
+            ClientConnection connection, InboundFlow inbound, Permissions permissions, ClientLimits limits) {
         boolean limited = limits.maxPublishesPerSecond() > 0 || limits.maxPublishBytesPerSecond() > 0;
-        return limited ? new PublishRateLimiter(session, limits) : null;
+        return limited ? new PublishRateLimiter(connection, inbound, permissions, limits) : null;
     }
 
     void published(Publish publish) {
-        long now = session.loop.executor().ticker().nanoTime();
+        long now = connection.executor().ticker().nanoTime();
         long forMessages = 0;
         if (messages != null) {
             messagesFullAt = messages.after(messagesFullAt, now, 1);
@@ -57,12 +64,12 @@ final class PublishRateLimiter {
             forBytes = bytes.nanosUntilOne(bytesFullAt, now);
         }
         long nanos = Math.max(forMessages, forBytes);
-        if (nanos > 0 && !session.inbound.isHeldFor(HoldReason.RATE)) {
-            session.inbound.hold(HoldReason.RATE);
+        if (nanos > 0 && !inbound.isHeldFor(HoldReason.RATE)) {
+            inbound.hold(HoldReason.RATE);
             Duration pause = Duration.ofNanos(Math.max(nanos, MIN_PAUSE.toNanos()));
             ThrottleReason reason = forBytes > forMessages ? ThrottleReason.BYTES : ThrottleReason.RATE;
-            session.node.permissions().throttled(reason, session.client.id(), "for " + pause.toMillis() + " ms");
-            timer = session.schedule(() -> session.inbound.release(HoldReason.RATE), pause);
+            permissions.throttled(reason, connection.client().id(), "for " + pause.toMillis() + " ms");
+            timer = connection.schedule(() -> inbound.release(HoldReason.RATE), pause);
         }
     }
 

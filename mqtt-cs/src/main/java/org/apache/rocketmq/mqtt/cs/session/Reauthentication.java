@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.time.Instant;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Done;
@@ -17,18 +19,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reauthentication {
 
-    private final SessionHandler session;
+    private final ClientConnection connection;
+    private final Consumer<@Nullable Instant> onRenewed;
     private @Nullable AuthExchange exchange;
     /** The last step is not answered yet. */
     private boolean isPending;
 
-    Reauthentication(SessionHandler session) {
-        this.session = session;
+    /** @param onRenewed gets the time when the new credentials expire; null: never */
+    Reauthentication(ClientConnection connection, Consumer<@Nullable Instant> onRenewed) {
+        this.connection = connection;
+        this.onRenewed = onRenewed;
     }
 
     void onAuth(Auth packet) {
-        Supplier<@Nullable AuthExchange> authentication = session.client.authentication();
-        String method = session.client.requested().text(Property.AUTHENTICATION_METHOD);
+        Supplier<@Nullable AuthExchange> authentication = connection.client().authentication();
+        String method = connection.client().requested().text(Property.AUTHENTICATION_METHOD);
         if (authentication == null || method == null || !method.equals(packet.method())) {
             reject("authentication method (expected: that of the CONNECT) [MQTT5-4.12.1-1]");
             return;
@@ -44,7 +49,7 @@ final class Reauthentication {
         }
         AuthExchange current = isFirst ? authentication.get() : exchange;
         if (current == null) {
-            session.close(DisconnectReason.NOT_AUTHORIZED, "authentication method is no longer known");
+            connection.close(DisconnectReason.NOT_AUTHORIZED, "authentication method is no longer known");
             return;
         }
         exchange = current;
@@ -53,14 +58,14 @@ final class Reauthentication {
                 packet.data(),
                 answer -> {
                     isPending = false;
-                    session.send(answer);
+                    connection.send(answer);
                 },
                 this::done,
-                fault -> session.close(DisconnectReason.NOT_AUTHORIZED, "authentication failed: " + fault));
+                fault -> connection.close(DisconnectReason.NOT_AUTHORIZED, "authentication failed: " + fault));
     }
 
     private void reject(String detail) {
-        session.reject(new Fault(Fault.Kind.PROTOCOL, "AUTH: " + detail));
+        connection.reject(new Fault(Fault.Kind.PROTOCOL, "AUTH: " + detail));
     }
 
     private void done(Done done) {
@@ -68,13 +73,14 @@ final class Reauthentication {
         exchange = null;
         isPending = false;
         boolean isSameUser = done.verdict() instanceof Accepted accepted
-                && accepted.user().equals(session.client.person().user())
-                && (accepted.client() == null || accepted.client().equals(session.client.id()));
+                && accepted.user().equals(connection.client().person().user())
+                && (accepted.client() == null
+                        || accepted.client().equals(connection.client().id()));
         if (finished == null || !isSameUser) { // [MQTT5-4.12.1-2]
-            session.close(DisconnectReason.NOT_AUTHORIZED, "authentication refused, or for another user");
+            connection.close(DisconnectReason.NOT_AUTHORIZED, "authentication refused, or for another user");
             return;
         }
-        session.send(new OutgoingPacket.Auth(ReasonCode.SUCCESS, finished.method(), done.data()));
-        session.closeAt(((Accepted) done.verdict()).until());
+        connection.send(new OutgoingPacket.Auth(ReasonCode.SUCCESS, finished.method(), done.data()));
+        onRenewed.accept(((Accepted) done.verdict()).until());
     }
 }

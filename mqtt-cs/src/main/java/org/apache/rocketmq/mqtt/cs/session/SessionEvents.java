@@ -2,12 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Change;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
@@ -18,106 +16,70 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
-import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.Gauge;
-import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.event.ClientAddresses;
-import org.apache.rocketmq.mqtt.cs.event.DeadLetterReporter;
-import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 
-/**
- * Reports what happens to the clients of this node. Keeps no state per session, and creates no events while they are not
- * used. The methods with a session must be called on its event loop.
- */
+/** Reports what happens to one session. Creates no events while they are not used. Event loop only. */
 final class SessionEvents {
 
     /** The metadata may report a client at another node slightly before that node knows it. */
     private static final Duration BEFORE_LOOKUP = Duration.ofMillis(100);
 
+    private final ClientConnection connection;
+    private final SessionOwnership ownership;
+    private final NodeServices node;
     private final ClientEvents events;
-    private final ConnectionRegistry registry;
-    private final ClientAddresses addresses;
-    private final String self;
-    private final long longestExpirySeconds;
-    private final AtomicLong sequence = new AtomicLong();
-    private final Gauge stored;
 
-    SessionEvents(Ports ports, ConnectionRegistry registry, ConnectSettings settings) {
-        this.events = ports.events();
-        this.registry = registry;
-        this.addresses = new ClientAddresses(ports.peers(), this::addressOf);
-        this.self = ports.nodes().self();
-        this.longestExpirySeconds = settings.sessionExpiry().toSeconds();
-        Meters meters = ports.meters();
-        this.stored = new Gauge(meters, "mqtt_connections_stored");
+    SessionEvents(ClientConnection connection, SessionOwnership ownership, NodeServices node) {
+        this.connection = connection;
+        this.ownership = ownership;
+        this.node = node;
+        this.events = node.ports().events();
     }
 
-    private String addressOf(ClientId client) {
-        ConnectionSlot slot = registry.find(client);
-        return slot == null ? "" : slot.address();
-    }
-
-    void connected(SessionHandler session) {
-        if (session.client.isStored()) {
-            stored.up();
+    void connected() {
+        if (connection.client().isStored()) {
+            node.events().stored.up();
         }
         if (events.areUsed()) {
-            add(session, new Connected(connection(session)));
+            add(new Connected(describeConnection()));
         }
     }
 
-    void disconnected(SessionHandler session, DisconnectReason reason, String detail) {
-        if (session.client.isStored()) {
-            stored.down();
+    void disconnected(DisconnectReason reason, String detail, Collection<SubscriptionState> subscriptions) {
+        if (connection.client().isStored()) {
+            node.events().stored.down();
         }
         if (!events.areUsed()) {
             return;
         }
-        for (SubscriptionState subscription : session.subscriptions.subscriptions.values()) {
+        for (SubscriptionState subscription : subscriptions) {
             if (subscription.isDelivering()) { // a stored session keeps it, even without the SUBACK
-                subscribedBeforeEnd(session, subscription);
+                subscribedBeforeEnd(subscription);
             }
         }
-        Successor successor = reason == DisconnectReason.TAKEN_OVER ? session.ownership.slot().successor : null;
+        Successor successor = reason == DisconnectReason.TAKEN_OVER ? ownership.slot().successor : null;
         if (successor == null || successor.gateway().isEmpty()) {
-            Successor here = successor == null ? null : new Successor(self, successor.address());
-            add(session, new Disconnected(connection(session), reason.tag(), detail, here));
+            Successor here = successor == null
+                    ? null
+                    : new Successor(node.ports().nodes().self(), successor.address());
+            add(new Disconnected(describeConnection(), reason.tag(), detail, here));
             return;
         }
-        ClientEvent event = event(session, new Disconnected(connection(session), reason.tag(), detail, successor));
-        Future<?> unused = session.schedule(() -> addWithAddress(event, successor.gateway()), BEFORE_LOOKUP);
-    }
-
-    private void addWithAddress(ClientEvent event, String gateway) {
-        Disconnected change = (Disconnected) event.change();
-        CompletionStage<Void> unused = addresses
-                .find(event.client(), gateway)
-                .thenAccept(address -> events.add(new ClientEvent(
-                        event.client(),
-                        event.epoch(),
-                        event.sequence(),
-                        event.atMillis(),
-                        new Disconnected(
-                                change.connection(),
-                                change.reason(),
-                                change.detail(),
-                                new Successor(gateway, address)))));
+        ClientEvent event = event(new Disconnected(describeConnection(), reason.tag(), detail, successor));
+        Future<?> unused =
+                connection.schedule(() -> node.events().addWithAddress(event, successor.gateway()), BEFORE_LOOKUP);
     }
 
     /** To be called with the SUBACK. Leaves out subscriptions that have ended: see {@link #subscribedBeforeEnd}. */
-    void subscribed(SessionHandler session, PendingSubscribe packet) {
-        reportFailures(session, packet);
-        if (session.hasEnded()) {
+    void subscribed(PendingSubscribe packet) {
+        reportFailures(packet);
+        if (connection.hasEnded()) {
             return;
         }
         List<Request> granted = new ArrayList<>(packet.requests.size());
@@ -133,45 +95,45 @@ final class SessionEvents {
                 granted.add(request);
             }
         }
-        reportGranted(session, granted);
+        reportGranted(granted);
     }
 
     /** Reports a subscription that ends before its SUBACK, so that its start does not follow its end. */
-    void subscribedBeforeEnd(SessionHandler session, SubscriptionState subscription) {
+    void subscribedBeforeEnd(SubscriptionState subscription) {
         Request request = subscription.unreported;
         if (request != null) {
-            reportGranted(session, List.of(request));
+            reportGranted(List.of(request));
         }
     }
 
-    private void reportGranted(SessionHandler session, List<Request> requests) {
-        reportStarts(session, requests);
+    private void reportGranted(List<Request> requests) {
+        reportStarts(requests);
         if (!requests.isEmpty() && events.areSubscriptionsUsed()) {
             List<Granted> granted = requests.stream()
                     .map(request ->
                             new Granted(request.wanted.filter(), request.wanted.qos(), request.wanted.options()))
                     .toList();
-            add(session, new Subscribed(granted, session.client.person().user()));
+            add(new Subscribed(granted, connection.client().person().user()));
         }
     }
 
     /** The client is not to blame for these, so an operator must know. */
-    private void reportFailures(SessionHandler session, PendingSubscribe packet) {
+    private void reportFailures(PendingSubscribe packet) {
         for (Request request : packet.requests) {
             if (request.code == ReasonCode.UNSPECIFIED_ERROR) {
-                notSubscribed(session, request);
+                notSubscribed(request);
             }
         }
     }
 
-    void notSubscribed(SessionHandler session, Request request) {
-        session.node.meters().subscriptionsFailed.increment();
+    void notSubscribed(Request request) {
+        node.meters().subscriptionsFailed.increment();
         if (events.areUsed()) {
-            events.notSubscribed(event(session, new NotSubscribed(request.wanted.filter())));
+            events.notSubscribed(event(new NotSubscribed(request.wanted.filter())));
         }
     }
 
-    private void reportStarts(SessionHandler session, List<Request> requests) {
+    private void reportStarts(List<Request> requests) {
         if (!events.areUsed()) {
             return;
         }
@@ -179,8 +141,8 @@ final class SessionEvents {
             SubscriptionState subscription = request.subscription;
             if (request.isNew && subscription != null && subscription.delivery != null) {
                 events.subscriptionStarted(
-                        session.client.id(),
-                        session.client.isStored(),
+                        connection.client().id(),
+                        connection.client().isStored(),
                         subscription.filter,
                         subscription.delivery.start());
             }
@@ -188,16 +150,17 @@ final class SessionEvents {
     }
 
     /** Most clients repeat their subscriptions unchanged, which is not reported. */
-    void replaced(SessionHandler session, Subscription before, Subscription after) {
+    void replaced(Subscription before, Subscription after) {
         boolean isChanged = before.qos() != after.qos()
                 || before.options().noLocal() != after.options().noLocal();
         if (isChanged && events.areUsed()) {
-            events.subscriptionChanged(session.client.id(), session.client.isStored(), after.filter());
+            events.subscriptionChanged(
+                    connection.client().id(), connection.client().isStored(), after.filter());
         }
     }
 
     /** @param codes reason codes of the UNSUBACK, one for each filter */
-    void unsubscribed(SessionHandler session, List<TopicFilter> filters, List<Integer> codes) {
+    void unsubscribed(List<TopicFilter> filters, List<Integer> codes) {
         if (!events.areUsed()) {
             return;
         }
@@ -207,53 +170,35 @@ final class SessionEvents {
                 ended.add(filters.get(i));
             }
         }
-        ended.forEach(each -> events.subscriptionEnded(session.client.id(), session.client.isStored(), each));
+        ended.forEach(each -> events.subscriptionEnded(
+                connection.client().id(), connection.client().isStored(), each));
         if (!ended.isEmpty() && events.areSubscriptionsUsed()) {
-            add(session, new Unsubscribed(ended, session.client.person().user()));
+            add(new Unsubscribed(ended, connection.client().person().user()));
         }
     }
 
     /** @param from the first messages that the client gets if they are sent to it */
-    void storedSessionStarted(SessionHandler session, StartPoint from) {
+    void storedSessionStarted(StartPoint from) {
         if (events.areUsed()) {
-            events.sessionStarted(session.client.id(), from);
+            events.sessionStarted(connection.client().id(), from);
         }
     }
 
-    /** The same store, which also reports dead letters. */
-    RetryStore reporting(RetryStore store) {
-        return new DeadLetterReporter(store, (client, letter) -> {
-            ConnectionSlot slot = events.areUsed() ? registry.find(client) : null;
-            if (slot != null) {
-                events.add(event(slot, letter));
-            }
-        });
+    private void add(Change change) {
+        events.add(event(change));
     }
 
-    private void add(SessionHandler session, Change change) {
-        events.add(event(session, change));
+    private ClientEvent event(Change change) {
+        return node.events().event(ownership.slot(), change);
     }
 
-    private ClientEvent event(SessionHandler session, Change change) {
-        return event(session.ownership.slot(), change);
-    }
-
-    private ClientEvent event(ConnectionSlot slot, Change change) {
-        return new ClientEvent(
-                slot.claim().client(),
-                slot.claim().epoch(),
-                sequence.incrementAndGet(),
-                System.currentTimeMillis(),
-                change);
-    }
-
-    private Connection connection(SessionHandler session) {
-        ConnectedClient client = session.client;
-        SessionOwnership ownership = session.ownership;
+    private Connection describeConnection() {
+        ConnectedClient client = connection.client();
+        long longestExpirySeconds = node.settings().sessionExpiry().toSeconds();
         return new Connection(
                 client.person().user(),
                 client.person().address(),
-                session.channel.localAddress() instanceof InetSocketAddress local ? local.getPort() : 0,
+                ownership.slot().localPort(),
                 client.dialect().version(),
                 client.keepAliveSeconds(),
                 ownership.cleanStart,

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,11 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.SessionChange;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
@@ -28,8 +24,6 @@ import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
@@ -42,10 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the packets of one client, after {@link org.apache.rocketmq.mqtt.cs.connect.ConnectHandler} has accepted it.
- * Owns all state of the session, until {@link #close}. Event loop only.
+ * The connection of one client, after {@code ConnectHandler} has accepted it. Hands each packet to its flow in the {@link
+ * Session}, sends the answers, and decides when the connection closes. Event loop only.
  */
-public final class SessionHandler extends ChannelInboundHandlerAdapter {
+public final class SessionHandler extends ChannelInboundHandlerAdapter
+        implements ClientConnection, PendingFlushes.Output {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionHandler.class);
 
@@ -55,37 +50,35 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** A bridge of MQTT 3.x cannot tell its limit. By default, mosquitto drops messages of QoS 2 beyond this one. */
     private static final int IN_FLIGHT_OF_BRIDGE = 20;
 
-    final ConnectedClient client;
-    final EventLoopServices loop;
-    final NodeServices node;
-    final InboundFlow inbound;
-    /** Null for a clean session. */
-    final @Nullable SessionWriter writer;
+    /** Netty cannot schedule tasks much further ahead. */
+    private static final Duration LONGEST_DELAY = Duration.ofDays(36_500);
 
-    final PendingRequests requests;
-    final SessionDelivery delivery;
-    final Channel channel;
-    final SessionOwnership ownership;
+    private final ConnectedClient client;
+    private final EventLoopServices loop;
+    private final NodeServices node;
+    private final Channel channel;
+    private final InboundFlow inbound;
+    private final SessionOwnership ownership;
+
     /** Largest packet that the client accepts. */
-    final long maxPacketSize;
+    private final long maxPacketSize;
 
-    // These use the fields above, so they are created last.
-    final PublishFlow publishes;
+    private final PendingRequests requests;
+    private final Session session;
+    private final PacketOrder order;
     private final @Nullable PublishRateLimiter rateLimiter;
-    final SubscribeFlow subscriptions;
-    final PacketOrder order;
-    private final AckFlow acks;
     private final DisconnectFlow disconnects;
     /** Null until the client sends its first AUTH. */
     private @Nullable Reauthentication reauthentication;
 
     private final @Nullable KeepAlive keepAlive;
-    private final SessionTimeout timeout = new SessionTimeout(this);
+
+    /** Null unless the client's credentials expire. */
+    private @Nullable Future<?> credentialsTimer;
 
     /** Null unless the gateway has begun to close the connection. */
     private @Nullable LastAcks lastAcks;
 
-    private boolean accepted;
     private boolean unflushed;
     /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
     private @Nullable DisconnectReason closing;
@@ -106,16 +99,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
             InboundFlow inbound,
             SessionOwnership ownership,
             Owned owned) {
-        Claim claim = owned.claimed().claim();
         this.client = client;
         this.loop = loop;
         this.node = loop.node();
         this.channel = channel;
         this.inbound = inbound;
         this.ownership = ownership;
-        this.writer = client.isStored()
-                ? loop.commits().open(claim, ownership.owner(), owned.unwritten(), this::writeRefused)
-                : null;
+        this.maxPacketSize = client.requested().maxPacketSize();
         this.requests = new PendingRequests(
                 inbound,
                 loop.pendingRequests(),
@@ -124,27 +114,29 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
                 () -> node.permissions()
                         .throttled(ThrottleReason.UNANSWERED, client.id(), "until half of its requests are answered"),
                 this::closeIfIdle);
+        this.session = new Session(this, loop, ownership, owned, this::newDelivery, requests, this::requestFinished);
+        this.order = new PacketOrder(this, requests, session, this::apply);
+        this.rateLimiter = PublishRateLimiter.of(
+                this, inbound, node.permissions(), node.settings().clientLimits());
+        this.disconnects = new DisconnectFlow(this, node.settings().serverReference());
+        this.keepAlive =
+                client.keepAliveSeconds() == 0 ? null : new KeepAlive(this, inbound, client.keepAliveSeconds());
+        inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
+    }
+
+    private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
-        this.maxPacketSize = requested.maxPacketSize();
-        this.delivery = new SessionDelivery(
+        return new SessionDelivery(
                 loop.delivery(),
                 channel,
                 client.id(),
-                writer,
+                writer.isStored() ? writer : null,
                 client.dialect().isMqtt5()
                         ? new PublishEncoder(maxPacketSize, (int) requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0))
                         : null,
                 client.dialect().isBridge(),
                 (int) requested.number(
                         Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT));
-        inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
-        this.publishes = new PublishFlow(this, claim, ownership.permit());
-        this.rateLimiter = PublishRateLimiter.of(this);
-        this.subscriptions = new SubscribeFlow(this);
-        this.order = new PacketOrder(this, this::apply);
-        this.acks = new AckFlow(this);
-        this.disconnects = new DisconnectFlow(this);
-        this.keepAlive = client.keepAliveSeconds() == 0 ? null : new KeepAlive(this, client.keepAliveSeconds());
     }
 
     /**
@@ -155,51 +147,53 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     public void start(Owned owned, PacketProperties answer) {
         node.meters().connections.up();
         channel.config().setAutoClose(false); // after a failed write, the socket may still have packets to read
-        new SessionStart(this, answer).start(owned);
+        session.start(owned, answer, this::started);
     }
 
-    /** The metadata must store the session in time. */
-    void refuseUnlessAccepted() {
-        timeout.set(this::refuse, node.settings().metadataTimeout());
-    }
-
-    private void refuse() {
-        node.connectionLimiter().forgive(client.id());
-        send(new ConnAck(ReturnCode.SERVER_UNAVAILABLE));
-        close(DisconnectReason.UNAVAILABLE, "the metadata does not store the session");
-    }
-
-    void accept(boolean sessionPresent, PacketProperties answer) {
-        accepted = true;
-        timeout.cancel();
-        send(new ConnAck(ReturnCode.ACCEPTED, sessionPresent, answer)); // the first packet [MQTT-3.2.0-1]
-        if (keepAlive != null) {
+    private void started(boolean isResumed) {
+        if (isResumed) {
+            order.resumed();
+        }
+        if (keepAlive != null && !ended) {
             keepAlive.start();
         }
         closeAt(client.until());
+        inbound.release(HoldReason.CONNECTING);
     }
 
     /** Closes the connection when the client's credentials expire; never if the time is null. */
-    void closeAt(@Nullable Instant until) {
-        timeout.cancel();
+    private void closeAt(@Nullable Instant until) {
+        cancelCredentialsTimer();
         if (until != null && !ended) {
-            timeout.set(() -> closeAfterAcks(DisconnectReason.EXPIRED, "credentials were valid until " + until), until);
+            Instant now = Instant.now();
+            Duration left = until.isBefore(now) ? Duration.ZERO : Duration.between(now, until);
+            credentialsTimer = schedule(
+                    () -> closeAfterAcks(DisconnectReason.EXPIRED, "credentials were valid until " + until),
+                    left.compareTo(LONGEST_DELAY) < 0 ? left : LONGEST_DELAY);
         }
     }
 
-    private void writeRefused(Throwable fault) {
-        if (GatewayException.of(fault).category() == Category.REFUSED) {
-            closeAfterAcks(ownership.takeoverReason(), fault.toString());
-        } else {
-            close(DisconnectReason.INTERNAL_ERROR, fault.toString());
+    private void cancelCredentialsTimer() {
+        if (credentialsTimer != null) {
+            credentialsTimer.cancel(false);
         }
+    }
+
+    Session session() {
+        return session;
+    }
+
+    @Override
+    public ConnectedClient client() {
+        return client;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (ended
                 || (lastAcks != null
-                        && !lastAcks.admits(message, isReading() && !inbound.isHeldFor(HoldReason.UNREAD)))) {
+                        && !lastAcks.admits(
+                                message, !inbound.isThrottled() && !inbound.isHeldFor(HoldReason.UNREAD)))) {
             return;
         }
         if (keepAlive != null) {
@@ -225,9 +219,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
                 order.add(packet);
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
-            case PUBACK -> acks.onPubAck(((Packet.Ack) packet).packetId());
-            case PUBREC -> acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
-            case PUBCOMP -> acks.onPubComp(((Packet.Ack) packet).packetId());
+            case PUBACK -> session.acks.onPubAck(((Packet.Ack) packet).packetId());
+            case PUBREC -> session.acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
+            case PUBCOMP -> session.acks.onPubComp(((Packet.Ack) packet).packetId());
             case DISCONNECT -> onDisconnect((Packet.Disconnect) packet);
             case CONNECT -> endInput(new Fault(Fault.Kind.SECOND_CONNECT, "[MQTT-3.1.0-2]"));
             case CONNACK, SUBACK, UNSUBACK, PINGRESP, RESERVED_0 ->
@@ -238,18 +232,18 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
     /** Lets an input of the {@link PacketOrder} take effect. */
     private void apply(Object input) {
         if (input instanceof Packet.Publish publish) {
-            publishes.onPublish(publish);
+            session.publishes.onPublish(publish);
         } else if (input instanceof Packet.Ack pubRel) {
-            publishes.onPubRel(pubRel.packetId());
+            session.publishes.onPubRel(pubRel.packetId());
         } else if (input instanceof Packet.Subscribe subscribe) {
-            subscriptions.onSubscribe(subscribe);
+            session.subscribes.onSubscribe(subscribe);
         } else if (input instanceof Packet.Unsubscribe unsubscribe) {
-            new UnsubscribeFlow(this).onUnsubscribe(unsubscribe);
+            session.unsubscribes.onUnsubscribe(unsubscribe);
         } else if (input instanceof Packet.PingReq) {
             send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
         } else if (input instanceof Packet.Auth auth) {
             if (reauthentication == null) {
-                reauthentication = new Reauthentication(this);
+                reauthentication = new Reauthentication(this, this::closeAt);
             }
             reauthentication.onAuth(auth);
         } else if (input instanceof Fault fault) {
@@ -261,12 +255,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void requestFinished() {
+        order.proceed();
+    }
+
     /**
      * Whether a DISCONNECT need not wait for the store. A will is discarded at once [MQTT-3.14.4-3], before the client
      * can connect again, unless the end of a persistent session would withdraw messages of QoS 2.
      */
     private boolean mayCloseAtOnce() {
-        return ownership.hasWill() && !publishes.awaitsAnyPubRec();
+        return ownership.hasWill() && !session.publishes.awaitsAnyPubRec();
     }
 
     private void onDisconnect(Packet.Disconnect packet) {
@@ -290,24 +288,25 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
      * messages of QoS 2.
      */
     private boolean mayEndSessionAtOnce() {
-        return writer == null || (disconnects.endsSession() && !publishes.awaitsAnyPubRec() && !order.holdsQos2());
+        return !client.isStored()
+                || (disconnects.endsSession() && !session.publishes.awaitsAnyPubRec() && !order.holdsQos2());
     }
 
     /** Reads no further packets. The end is a {@link Fault} or a {@link DisconnectReason}. */
     private void endInput(Object end) {
         if (!inputEnded) {
             stopReading();
-            subscriptions.stopShared();
+            session.subscriptions.stopShared();
             order.add(end);
         }
     }
 
-    /** Closes the connection because the client violated the protocol [MQTT-4.8.0-1]. */
-    void reject(Fault fault) {
+    @Override
+    public void reject(Fault fault) {
         if (!ended) {
             node.meters().violated(fault, client.id().value(), client.person().address());
             String detail = fault.kind().tag() + ": " + fault.detail();
-            if (accepted) {
+            if (session.isAccepted()) {
                 disconnects.tell(fault.kind().reasonCode(), detail);
             }
             isFlooding = fault.kind() == Fault.Kind.RECEIVE_MAXIMUM;
@@ -315,9 +314,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Sends a packet, or drops it if the session has ended. */
+    @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
-    void send(OutgoingPacket packet) {
+    public void send(OutgoingPacket packet) {
         if (ended) {
             return;
         }
@@ -338,42 +337,48 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    void flush() {
+    @Override
+    public void flush() {
         unflushed = false;
         channel.flush();
     }
 
-    boolean hasEnded() {
+    @Override
+    public boolean hasEnded() {
         return ended;
     }
 
-    boolean hasInputEnded() {
+    @Override
+    public boolean hasInputEnded() {
         return inputEnded;
-    }
-
-    /** Whether the gateway reads from the client, so that it notices the client's packets. */
-    boolean isReading() {
-        return !inbound.isHeldFor(HoldReason.UNANSWERED)
-                && !inbound.isHeldFor(HoldReason.LOOP_FULL)
-                && !inbound.isHeldFor(HoldReason.RATE)
-                && !inbound.isHeldFor(HoldReason.OVERLOAD);
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (channel.isWritable()) {
             inbound.release(HoldReason.UNREAD);
-            delivery.writabilityChanged();
+            session.delivery.writabilityChanged();
         }
     }
 
-    /** Calls a port. One of the callbacks runs on the event loop, even if the session has ended meanwhile. */
-    <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
+    @Override
+    public <T> void call(
+            Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
         PortCall.call(ownership.owner(), port, onSuccess, onFailure);
     }
 
-    /** Runs a task later on the event loop, even if the session has ended meanwhile, unless the task is cancelled. */
-    Future<?> schedule(Runnable task, Duration delay) {
+    @Override
+    public EventExecutor executor() {
+        return loop.executor();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        PortCall.execute(loop.executor(), () -> PortCall.run(task, ownership.owner()));
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, Duration delay) {
         return loop.executor()
                 .schedule(() -> PortCall.run(task, ownership.owner()), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -388,14 +393,14 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         closeIfIdle();
     }
 
-    /** Closes a connection that may work, for a reason that the client does not know. */
-    private void closeAfterAcks(DisconnectReason reason, String detail) {
+    @Override
+    public void closeAfterAcks(DisconnectReason reason, String detail) {
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
-        if (!accepted || inputEnded) {
+        if (!session.isAccepted() || inputEnded) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
-            lastAcks = new LastAcks(reason, delivery, writer, close, lastAcks);
+            lastAcks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
             stopDeliveries();
             lastAcks.start(this::schedule);
             inbound.ignoreHolds();
@@ -467,49 +472,23 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         close(DisconnectReason.INTERNAL_ERROR, fault.toString());
     }
 
-    /** Ends the session: releases all resources, publishes the will if necessary, and closes the connection. */
-    void close(DisconnectReason why, String detail) {
+    @Override
+    public void close(DisconnectReason why, String detail) {
         assert loop.executor().inEventLoop();
         DisconnectReason cause = lastAcks == null ? why : lastAcks.closing(why);
         List<Object> waiting = order.stop();
         if (!ended && cause.keepsEarlierPackets()) {
-            applyAtEnd(waiting, cause);
+            session.applyAtEnd(waiting, cause, leaving != null);
         }
         if (!ended) { // one of those packets may have ended it
             end(cause, leaving != null && cause.keepsEarlierPackets() ? leaving : cause, detail);
         }
     }
 
-    /** The session cannot wait any longer. What outlasts the connection takes effect without the answers. */
-    private void applyAtEnd(List<Object> waiting, DisconnectReason cause) {
-        boolean hasLeft = leaving != null || cause == DisconnectReason.CONNECTION_LOST;
-        if (leaving != null && writer == null) {
-            publishes.willNotBeSentAgain();
-        }
-        for (Object input : waiting) {
-            if (ended) {
-                return;
-            } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
-                publishes.onPublish(publish); // a client that is still there sends the others again
-            } else if (input instanceof Packet.Ack pubRel && hasLeft) {
-                publishes.onPubRelAtEnd(pubRel.packetId());
-            } else if (input instanceof Packet.Subscribe subscribe && writer != null) {
-                subscriptions.onSubscribeAtEnd(subscribe);
-            } else if (input instanceof Packet.Unsubscribe unsubscribe && writer != null) {
-                new UnsubscribeFlow(this).unsubscribe(unsubscribe);
-            }
-        }
-        subscriptions.storeUnfinished();
-    }
-
     /** @param reason the cause, unless the client has sent DISCONNECT before */
-    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void end(DisconnectReason cause, DisconnectReason reason, String detail) {
-        if (accepted && ownership.hasWill() && reason.discardsWill()) {
-            node.wills().discard(ownership.slot().claim(), loop.executor());
-        }
-        if (accepted) {
-            disconnects.ended(reason, detail);
+        if (session.isAccepted()) {
+            disconnects.tell(reason.reasonCode(), reason.tag());
         }
         ended = true;
         LOG.debug(
@@ -517,18 +496,20 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter {
         node.meters().ended(reason).increment();
         node.meters().connections.down();
         stopReading();
-        timeout.cancel();
+        cancelCredentialsTimer();
         order.close();
         if (rateLimiter != null) {
             rateLimiter.close();
         }
-        List<SessionChange> unwritten = writer == null ? List.of() : writer.close();
         try {
-            delivery.close(); // first, so that no subscription has to search its part in a long list
-            subscriptions.close();
-        } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
-            ownership.end(unwritten, cause.isClaimLost() ? cause : reason, accepted, disconnects.newExpirySeconds);
+            session.end(cause, reason, detail, disconnects.newExpirySeconds);
+        } finally {
+            closeChannel();
         }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+    private void closeChannel() {
         channel.flush(); // the last answers
         if (isFlooding) {
             LingeringClose.close(channel, node.settings().connectTimeout());

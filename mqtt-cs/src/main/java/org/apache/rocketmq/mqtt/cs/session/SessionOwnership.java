@@ -261,10 +261,6 @@ public final class SessionOwnership {
                 : DisconnectReason.TAKEN_OVER;
     }
 
-    PublishPermit permit() {
-        return slot().permit;
-    }
-
     /**
      * Gives the client up at the end of its session.
      *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,24 +27,23 @@ final class SessionSurvey {
 
     private SessionSurvey() {}
 
-    /** A session with its registration. */
-    record Surveyed(ConnectionSlot slot, SessionHandler session) {}
+    /** A session with its registration, its connection and its event loop. */
+    record Surveyed(ConnectionSlot slot, Session session, Channel channel, EventExecutor loop) {}
 
     /** The session of a registered connection; null while the client is not accepted. Any thread. */
     static @Nullable Surveyed of(@Nullable ConnectionSlot slot) {
         if (slot == null || !(slot.owner() instanceof ChannelOwner connection)) {
             return null;
         }
-        SessionHandler session = connection.channel().pipeline().get(SessionHandler.class);
-        return session == null ? null : new Surveyed(slot, session);
+        SessionHandler handler = connection.channel().pipeline().get(SessionHandler.class);
+        return handler == null ? null : new Surveyed(slot, handler.session(), connection.channel(), handler.executor());
     }
 
     /** @param read returns null to leave a session out */
     static <T> CompletionStage<List<T>> read(Collection<Surveyed> sessions, Function<Surveyed, @Nullable T> read) {
         Map<EventExecutor, List<Surveyed>> byLoop = new HashMap<>();
         for (Surveyed each : sessions) {
-            byLoop.computeIfAbsent(each.session.loop.executor(), loop -> new ArrayList<>())
-                    .add(each);
+            byLoop.computeIfAbsent(each.loop, loop -> new ArrayList<>()).add(each);
         }
         List<CompletableFuture<List<T>>> parts = new ArrayList<>();
         byLoop.forEach((loop, all) -> parts.add(new LoopSurvey<>(loop, all, read).begin()));
@@ -84,7 +84,7 @@ final class SessionSurvey {
         private void readSome() {
             for (int i = 0; i < SESSIONS_PER_TASK && sessions.hasNext(); i++) {
                 Surveyed each = sessions.next();
-                T result = each.session.channel.isActive() ? read.apply(each) : null;
+                T result = each.channel.isActive() ? read.apply(each) : null;
                 if (result != null) {
                     results.add(result);
                 }

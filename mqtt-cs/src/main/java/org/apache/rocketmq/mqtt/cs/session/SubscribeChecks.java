@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks permissions and limits before a client subscribes to a topic filter. Event loop only; ends with the session.
+ * Checks permissions and limits before a client subscribes to a topic filter. Safe for any thread.
  */
 final class SubscribeChecks {
 
@@ -28,14 +28,12 @@ final class SubscribeChecks {
 
     private static final int MAX_LOGGED = 3;
 
-    private final ConnectedClient client;
     private final Permissions permissions;
     private final int maxFilters;
 
-    SubscribeChecks(SessionHandler session) {
-        this.client = session.client;
-        this.permissions = session.node.permissions();
-        this.maxFilters = session.node.settings().maxSubscriptionsPerClient();
+    SubscribeChecks(Permissions permissions, int maxFilters) {
+        this.permissions = permissions;
+        this.maxFilters = maxFilters;
     }
 
     /**
@@ -44,7 +42,7 @@ final class SubscribeChecks {
      * @param order for a shared subscription
      * @return reason code for the SUBACK; {@link ReasonCode#SUCCESS} if it may
      */
-    int check(Subscription requested, OrderBy order) {
+    int check(ConnectedClient client, Subscription requested, OrderBy order) {
         TopicFilter filter = requested.filter();
         TopicFilter topics = filter.withoutGroup();
         if (topics == null) {
@@ -62,7 +60,7 @@ final class SubscribeChecks {
             return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
         }
         Refusal refusal = permissions.subscribe(client.person(), topics, requested.qos());
-        if (isAllowed(filter, refusal)) {
+        if (isAllowed(client, filter, refusal)) {
             return ReasonCode.SUCCESS;
         }
         return refusal != null && refusal.kind() == Refusal.Kind.OVER_LIMIT
@@ -71,17 +69,18 @@ final class SubscribeChecks {
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */
-    boolean hasRoomFor(TopicFilter filter, int filters, int characters) {
+    boolean hasRoomFor(ConnectedClient client, TopicFilter filter, int filters, int characters) {
         String limit = null;
         if (client.isStored() && characters + filter.value().length() > MAX_STORED_CHARACTERS) {
             limit = "filters of " + characters + " characters (expected: fewer)";
         } else if (filters >= maxFilters) {
             limit = filters + " filters (expected: at most maxSubscriptionsPerClient=" + maxFilters + ")";
         }
-        return isAllowed(filter, limit == null ? null : permissions.reached(Limit.SUBSCRIPTIONS, client.id(), limit));
+        return isAllowed(
+                client, filter, limit == null ? null : permissions.reached(Limit.SUBSCRIPTIONS, client.id(), limit));
     }
 
-    private boolean isAllowed(TopicFilter filter, @Nullable Refusal refusal) {
+    private static boolean isAllowed(ConnectedClient client, TopicFilter filter, @Nullable Refusal refusal) {
         if (refusal != null) {
             LOG.debug("client={} filter={} refused: {}", client.id(), filter, refusal.detail());
         }
@@ -89,7 +88,7 @@ final class SubscribeChecks {
     }
 
     /** Returns the subscriptions of a resumed session that are no longer allowed. */
-    Set<TopicFilter> findForbidden(Map<TopicFilter, Qos> subscriptions) {
+    Set<TopicFilter> findForbidden(ConnectedClient client, Map<TopicFilter, Qos> subscriptions) {
         Set<TopicFilter> forbidden = new HashSet<>(0);
         subscriptions.forEach((filter, qos) -> {
             TopicFilter topics = filter.withoutGroup(); // null for "$queue/", which earlier builds have stored

@@ -3,8 +3,6 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -13,12 +11,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
-import org.apache.rocketmq.mqtt.cs.share.GroupName;
-import org.apache.rocketmq.mqtt.cs.share.LocalGroup;
-import org.apache.rocketmq.mqtt.cs.share.OrderBy;
 import org.jspecify.annotations.Nullable;
 
-/** One topic filter that a client subscribes to, owned by its {@link SubscribeFlow}. */
+/** One topic filter that a client subscribes to, owned by its {@link Subscriptions}. */
 final class SubscriptionState {
 
     final TopicFilter filter;
@@ -118,45 +113,5 @@ final class SubscriptionState {
 
     boolean isDelivering() {
         return delivery != null || share != null;
-    }
-
-    /**
-     * Makes the client a member of the group of a shared subscription. Callbacks run on the event loop.
-     *
-     * @param onJoined called if requests wait: none do when a stored session resumes, unless its client subscribes again
-     */
-    void join(SessionHandler session, OrderBy order, Runnable onJoined, Consumer<Throwable> onFailure) {
-        GroupName name = Objects.requireNonNull(GroupName.of(filter)); // SubscribeChecks has checked it
-        LocalGroup group = session.node.groups().open(name, session.loop);
-        SharedSubscription joining = session.delivery.share(group, wanted);
-        session.call(
-                () -> group.join(joining, GroupName.orderOf(filter, order)),
-                joined -> {
-                    if (ended || session.hasInputEnded()) {
-                        joining.stop();
-                    }
-                    if (!ended) {
-                        share = joining;
-                        joining.grant(wanted);
-                        session.node.meters().subscriptions.up();
-                    }
-                    if (!waiting.isEmpty()) {
-                        onJoined.run();
-                    }
-                },
-                onFailure);
-    }
-
-    /** Ends the delivery. */
-    void end(SessionHandler session) {
-        ended = true;
-        if (delivery != null) {
-            session.delivery.unsubscribe(delivery);
-        } else if (share != null) {
-            share.stop();
-        } else {
-            return;
-        }
-        session.node.meters().subscriptions.down();
     }
 }

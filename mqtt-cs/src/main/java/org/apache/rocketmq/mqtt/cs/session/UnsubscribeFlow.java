@@ -1,50 +1,76 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.SUCCESS;
-
 import io.netty.util.concurrent.Future;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Unsubscribe;
-import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.jspecify.annotations.Nullable;
 
 /** Handles UNSUBSCRIBE. A persistent session stores the end of its subscriptions before the UNSUBACK. Event loop only. */
-record UnsubscribeFlow(SessionHandler session) {
+final class UnsubscribeFlow {
 
-    /** Ends the subscriptions. @return the answer */
-    UnsubAck unsubscribe(Unsubscribe packet) {
-        List<Integer> codes = new ArrayList<>(packet.filters().size());
-        for (TopicFilter filter : packet.filters()) {
-            SubscriptionState subscription = session.subscriptions.subscriptions.get(filter);
-            codes.add(subscription == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : SUCCESS);
-            if (subscription != null) {
-                session.node.events().subscribedBeforeEnd(session, subscription);
-                session.subscriptions.unsubscribe(subscription);
-            }
-        }
-        session.node.events().unsubscribed(session, packet.filters(), codes);
-        return new UnsubAck(packet.packetId(), codes);
+    private final ClientConnection connection;
+    private final Subscriptions subscriptions;
+    private final SessionWriter writer;
+    private final PendingRequests requests;
+    private final Duration timeout;
+    private final Runnable onFinished;
+
+    /** The answers that wait for the metadata, in the order of the packets. Null until the first one does. */
+    private @Nullable ArrayDeque<UnsubAck> unsent;
+
+    /**
+     * @param timeout how long the metadata may take
+     * @param onFinished called whenever a packet is answered
+     */
+    UnsubscribeFlow(
+            ClientConnection connection,
+            Subscriptions subscriptions,
+            SessionWriter writer,
+            PendingRequests requests,
+            Duration timeout,
+            Runnable onFinished) {
+        this.connection = connection;
+        this.subscriptions = subscriptions;
+        this.writer = writer;
+        this.requests = requests;
+        this.timeout = timeout;
+        this.onFinished = onFinished;
+    }
+
+    /** Whether an UNSUBSCRIBE is not answered. */
+    boolean isUnsubscribing() {
+        return unsent != null && !unsent.isEmpty();
     }
 
     /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
     void onUnsubscribe(Unsubscribe packet) {
-        session.order.answerLater(unsubscribe(packet));
-        if (session.writer == null) {
-            session.order.unsubscribed();
+        UnsubAck answer = new UnsubAck(packet.packetId(), subscriptions.unsubscribe(packet.filters()));
+        if (!writer.isStored()) {
+            finish(answer);
             return;
         }
-        session.requests.add(SubscribeFlow.REQUEST_SIZE);
-        Future<?> timer = session.schedule(
-                () -> session.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"),
-                session.node.settings().metadataTimeout());
-        CompletionStage<Void> unused = session.writer.flush().whenComplete((done, fault) -> {
+        if (unsent == null) {
+            unsent = new ArrayDeque<>(1);
+        }
+        ArrayDeque<UnsubAck> answers = unsent;
+        answers.add(answer);
+        requests.add(SubscribeFlow.REQUEST_SIZE);
+        Future<?> timer = connection.schedule(
+                () -> connection.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"), timeout);
+        CompletionStage<Void> unused = writer.flush().whenComplete((done, fault) -> {
             timer.cancel(false);
-            session.requests.answered(SubscribeFlow.REQUEST_SIZE);
-            session.order.unsubscribed();
+            requests.answered(SubscribeFlow.REQUEST_SIZE);
+            finish(answers.remove()); // the earlier packets are stored too, and their answers go first
         });
+    }
+
+    private void finish(UnsubAck answer) {
+        connection.send(answer);
+        onFinished.run();
     }
 }

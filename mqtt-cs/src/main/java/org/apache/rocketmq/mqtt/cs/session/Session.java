@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.Future;
+import java.util.List;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
+import org.apache.rocketmq.mqtt.cs.codec.Packet;
+import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
+import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of a connected client. It creates the parts that own the session's state, starts them, or resumes them
+ * from the stored session, and ends them. The parts do not know it. Event loop only.
+ */
+final class Session {
+
+    final SessionWriter writer;
+    final SessionDelivery delivery;
+    final Subscriptions subscriptions;
+    final PublishFlow publishes;
+    final SubscribeFlow subscribes;
+    final UnsubscribeFlow unsubscribes;
+    final AckFlow acks;
+
+    private final ClientConnection connection;
+    private final NodeServices node;
+    private final SessionOwnership ownership;
+    private final SessionEvents events;
+
+    /** Null unless the CONNACK waits for the metadata. */
+    private @Nullable Future<?> startTimeout;
+
+    private boolean accepted;
+
+    /** Is told that the CONNACK is sent and the session is ready for the client's packets. */
+    interface StartListener {
+        void started(boolean isResumed);
+    }
+
+    /**
+     * @param deliveries creates the delivery to the client
+     * @param onFinished called whenever a request of the client is finished
+     */
+    Session(
+            ClientConnection connection,
+            EventLoopServices loop,
+            SessionOwnership ownership,
+            Owned owned,
+            Function<SessionWriter, SessionDelivery> deliveries,
+            PendingRequests requests,
+            Runnable onFinished) {
+        this.connection = connection;
+        this.node = loop.node();
+        this.ownership = ownership;
+        this.events = new SessionEvents(connection, ownership, node);
+        this.writer = connection.client().isStored()
+                ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
+                : SessionWriter.NONE;
+        this.delivery = deliveries.apply(writer);
+        this.subscriptions = new Subscriptions(connection, loop, delivery, writer, events);
+        this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
+        this.subscribes = new SubscribeFlow(connection, node, subscriptions, delivery, events, requests, onFinished);
+        this.unsubscribes = new UnsubscribeFlow(
+                connection, subscriptions, writer, requests, node.settings().metadataTimeout(), onFinished);
+        this.acks = new AckFlow(
+                connection, delivery, node.meters().acks, node.ports().tracer());
+    }
+
+    ConnectedClient client() {
+        return connection.client();
+    }
+
+    /** Whether the client was sent a CONNACK that accepts it. */
+    boolean isAccepted() {
+        return accepted;
+    }
+
+    /**
+     * Sends the CONNACK as soon as the session is stored, and continues what a stored session has. To be called once.
+     *
+     * @param answer properties for the CONNACK
+     */
+    void start(Owned owned, PacketProperties answer, StartListener listener) {
+        LightQueues queues = node.ports().queues();
+        QueueName directQueue = queues.peerQueueOf(client().id());
+        StartPoint now = queues.recentPoint();
+        if (!writer.isStored()) {
+            begin(directQueue, now, answer, listener);
+            return;
+        }
+        SessionState state = owned.claimed().state().after(owned.unwritten());
+        if (!state.positions().containsKey(directQueue)) { // a plug-in may not store it with the claim
+            writer.queueStarted(directQueue, now);
+        }
+        startTimeout = connection.schedule(this::refuse, node.settings().metadataTimeout());
+        if (owned.claimed().isPresent()) {
+            Absence absence = new Absence(queues, ((ChannelOwner) ownership.owner()).channel());
+            absence.end(
+                    () -> writer.flush(() -> {
+                        events.connected();
+                        accept(true, answer); // [MQTT-3.2.2-2]
+                        resume(state, directQueue, now, absence);
+                        listener.started(true);
+                    }),
+                    fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
+        } else {
+            StartPoint from = state.positions().getOrDefault(directQueue, now);
+            events.storedSessionStarted(from);
+            writer.flush(() -> begin(directQueue, from, answer, listener));
+        }
+    }
+
+    private void begin(QueueName directQueue, StartPoint from, PacketProperties answer, StartListener listener) {
+        events.connected();
+        delivery.subscribe(directQueue, from, Qos.EXACTLY_ONCE);
+        accept(false, answer); // [MQTT-3.2.2-3]
+        listener.started(false);
+    }
+
+    /** @param now where queues start that have no stored position */
+    private void resume(SessionState state, QueueName directQueue, StartPoint now, Absence absence) {
+        node.meters().resumed.increment();
+        publishes.resume(state.received());
+        delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
+        subscriptions.resume(state, now, absence);
+        delivery.skipSent(state);
+        delivery.resume(state.inflight()); // with the options of the subscriptions
+        StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
+        if (retries != null) {
+            delivery.resumeRetries(retries, absence);
+        }
+    }
+
+    private void accept(boolean sessionPresent, PacketProperties answer) {
+        accepted = true;
+        cancelStartTimeout();
+        connection.send(new ConnAck(ReturnCode.ACCEPTED, sessionPresent, answer)); // the first packet [MQTT-3.2.0-1]
+    }
+
+    private void refuse() {
+        node.connectionLimiter().forgive(client().id());
+        connection.send(new ConnAck(ReturnCode.SERVER_UNAVAILABLE));
+        connection.close(DisconnectReason.UNAVAILABLE, "the metadata does not store the session");
+    }
+
+    private void cancelStartTimeout() {
+        if (startTimeout != null) {
+            startTimeout.cancel(false);
+            startTimeout = null;
+        }
+    }
+
+    private void writeRefused(Throwable fault) {
+        if (GatewayException.of(fault).category() == Category.REFUSED) {
+            connection.closeAfterAcks(ownership.takeoverReason(), fault.toString());
+        } else {
+            connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString());
+        }
+    }
+
+    /**
+     * The session cannot wait any longer. What outlasts the connection takes effect without the answers.
+     *
+     * @param waiting inputs of the {@link PacketOrder}
+     * @param hasDisconnected whether the client has sent DISCONNECT
+     */
+    void applyAtEnd(List<Object> waiting, DisconnectReason cause, boolean hasDisconnected) {
+        boolean hasLeft = hasDisconnected || cause == DisconnectReason.CONNECTION_LOST;
+        if (hasDisconnected && !writer.isStored()) {
+            publishes.willNotBeSentAgain();
+        }
+        for (Object input : waiting) {
+            if (connection.hasEnded()) {
+                return;
+            } else if (input instanceof Packet.Publish publish && (hasLeft || publish.qos() == Qos.AT_MOST_ONCE)) {
+                publishes.onPublish(publish); // a client that is still there sends the others again
+            } else if (input instanceof Packet.Ack pubRel && hasLeft) {
+                publishes.onPubRelAtEnd(pubRel.packetId());
+            } else if (input instanceof Packet.Subscribe subscribe && writer.isStored()) {
+                subscriptions.subscribeAtEnd(subscribe);
+            } else if (input instanceof Packet.Unsubscribe unsubscribe && writer.isStored()) {
+                subscriptions.unsubscribe(unsubscribe.filters());
+            }
+        }
+        subscriptions.storeUnfinished();
+    }
+
+    /**
+     * Releases all resources, gives the client up, and publishes the will if necessary. To be called once.
+     *
+     * @param reason the cause, unless the client has sent DISCONNECT before
+     * @param newExpirySeconds session expiry that the client chose in its DISCONNECT; null if it chose none
+     */
+    void end(DisconnectReason cause, DisconnectReason reason, String detail, @Nullable Long newExpirySeconds) {
+        cancelStartTimeout();
+        try {
+            if (accepted && ownership.hasWill() && reason.discardsWill()) {
+                node.wills().discard(ownership.slot().claim(), connection.executor());
+            }
+            if (accepted) {
+                events.disconnected(reason, detail, subscriptions.all());
+            }
+        } finally { // plug-ins may throw anything
+            release(cause.isClaimLost() ? cause : reason, newExpirySeconds);
+        }
+    }
+
+    private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
+        List<SessionChange> unwritten = writer.close();
+        try {
+            delivery.close(); // first, so that no subscription has to search its part in a long list
+            subscriptions.close();
+            subscribes.close();
+        } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
+            ownership.end(unwritten, reason, accepted, newExpirySeconds);
+        }
+    }
+}

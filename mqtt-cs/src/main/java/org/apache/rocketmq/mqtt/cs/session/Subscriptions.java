@@ -1,0 +1,452 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.QUOTA_EXCEEDED;
+import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.SUCCESS;
+import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.UNSPECIFIED_ERROR;
+
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.Subscription.RetainHandling;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
+import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
+import org.apache.rocketmq.mqtt.cs.share.GroupName;
+import org.apache.rocketmq.mqtt.cs.share.LocalGroup;
+import org.apache.rocketmq.mqtt.cs.share.OrderBy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscriptions of one client. A subscription is granted in these steps, so that every message which is stored after
+ * the SUBACK is delivered:
+ *
+ * <ol>
+ *   <li>add the route, so that all publishers know that this node has a subscriber;
+ *   <li>get the start point in the filter's light queue, and deliver from there;
+ *   <li>store the subscription, if the session is persistent.
+ * </ol>
+ *
+ * <p>Most device libraries ignore an error in the SUBACK, so a step that fails is repeated. Owns the subscriptions and
+ * their routes, until {@link #close}. Event loop only.
+ */
+final class Subscriptions {
+
+    private static final Duration STEP_RETRY = Duration.ofMillis(500);
+    private static final Duration ROUTE_RETRY = Duration.ofSeconds(1);
+
+    private final ClientConnection connection;
+    private final EventLoopServices loop;
+    private final SessionDelivery delivery;
+    private final SessionWriter writer;
+    private final SessionEvents events;
+    private final LightQueues queues;
+    private final RouteTable routes;
+    private final SubscribeChecks checks;
+    private final SessionMeters meters;
+    private final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
+
+    /** Length of all filters. */
+    private int characters;
+
+    Subscriptions(
+            ClientConnection connection,
+            EventLoopServices loop,
+            SessionDelivery delivery,
+            SessionWriter writer,
+            SessionEvents events) {
+        NodeServices node = loop.node();
+        this.connection = connection;
+        this.loop = loop;
+        this.delivery = delivery;
+        this.writer = writer;
+        this.events = events;
+        this.queues = node.ports().queues();
+        this.routes = node.ports().routes();
+        this.checks = node.subscribeChecks();
+        this.meters = node.meters();
+    }
+
+    @Nullable
+    SubscriptionState find(TopicFilter filter) {
+        return subscriptions.get(filter);
+    }
+
+    Collection<SubscriptionState> all() {
+        return subscriptions.values();
+    }
+
+    /** Whether the packet changes the QoS or the options of a subscription. */
+    boolean areChangedBy(Subscribe packet) {
+        for (Subscription request : packet.requests()) {
+            SubscriptionState existing = subscriptions.get(request.filter());
+            if (existing != null && existing.isChangedBy(request)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Continues the subscriptions of a stored session. The metadata keeps their routes, but the routes of this node are
+     * missing.
+     *
+     * @param now start point of subscriptions without a stored one
+     */
+    void resume(SessionState state, StartPoint now, Absence absence) {
+        Set<TopicFilter> forbidden = checks.findForbidden(connection.client(), state.subscriptions());
+        forbidden.forEach(this::storeEnd);
+        state.subscriptions().forEach((filter, qos) -> {
+            if (!forbidden.contains(filter)) {
+                SubscriptionState subscription =
+                        add(new Subscription(filter, qos, state.optionsOf(filter), RetainHandling.NEVER));
+                subscription.resumed();
+                if (filter.isShared()) {
+                    join(
+                            subscription,
+                            OrderBy.NONE,
+                            fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
+                    return;
+                }
+                QueueName queue = queues.queueOf(filter);
+                StartPoint from = state.positions().getOrDefault(queue, now);
+                subscription.delivery = delivery.resume(queue, from, absence, qos);
+                subscription.delivery.grant(subscription.wanted);
+                meters.subscriptions.up();
+                subscription.delivery.awaitRoute();
+                addMissingRoute(subscription);
+            }
+        });
+    }
+
+    /** Without the route, other nodes do not notify this one of new messages. */
+    private void addMissingRoute(SubscriptionState subscription) {
+        if (!subscription.ended) {
+            connection.call(() -> routes.add(subscription.filter), added -> routeAdded(subscription), fault -> {
+                meters.subscriptionDelayed(
+                        connection.client().id(),
+                        subscription.filter,
+                        "it has no route yet: " + GatewayException.plainText(fault));
+                Future<?> unused = connection.schedule(() -> addMissingRoute(subscription), ROUTE_RETRY);
+            });
+        }
+    }
+
+    /** Decides each request of a packet, now or later, as if each had its own packet [MQTT-3.8.4-4]. */
+    void subscribe(PendingSubscribe pending) {
+        Map<SubscriptionState, List<Request>> changed = new LinkedHashMap<>(0);
+        pending.requests.forEach(request -> subscribe(request, changed));
+        // The start point is ignored, because these subscriptions keep their positions.
+        changed.forEach((subscription, requests) -> store(
+                subscription,
+                StartPoint.EARLIEST,
+                () -> requests.forEach(
+                        request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
+    }
+
+    /** @param changed gets the request if its subscription exists and only its QoS and options must be stored */
+    private void subscribe(Request request, Map<SubscriptionState, List<Request>> changed) {
+        Subscription wanted = request.wanted;
+        SubscriptionState existing = subscriptions.get(wanted.filter());
+        int refusal = checks.check(connection.client(), wanted, request.packet.order);
+        if (refusal != SUCCESS) {
+            if (existing != null) {
+                withdraw(existing); // the request was to replace it [MQTT-3.8.4-3]
+            }
+            decide(request, refusal);
+        } else if (existing != null) {
+            existing.addRequest(request);
+            events.replaced(existing.wanted, wanted);
+            existing.wanted = wanted; // replaces the subscription [MQTT-3.8.4-3]
+            if (existing.grant()) {
+                changed.computeIfAbsent(existing, first -> new ArrayList<>(1)).add(request);
+            } else {
+                existing.waiting.add(request);
+            }
+        } else if (checks.hasRoomFor(connection.client(), wanted.filter(), subscriptions.size(), characters)) {
+            SubscriptionState subscription = add(wanted);
+            subscription.waiting.add(request);
+            subscription.addRequest(request);
+            request.isNew = true;
+            addRoute(subscription, request.packet.order);
+        } else {
+            decide(request, QUOTA_EXCEEDED);
+        }
+    }
+
+    private SubscriptionState add(Subscription requested) {
+        SubscriptionState subscription = new SubscriptionState(requested);
+        subscriptions.put(subscription.filter, subscription);
+        characters += subscription.filter.value().length();
+        return subscription;
+    }
+
+    /** @param order for a shared subscription */
+    private void addRoute(SubscriptionState subscription, OrderBy order) {
+        if (!queues.canDeliver()) {
+            refuse(subscription, "no broker has light queues");
+            return;
+        }
+        if (subscription.filter.isShared()) {
+            join(subscription, order, fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
+            return;
+        }
+        connection.call(
+                () -> routes.add(subscription.filter),
+                added -> {
+                    if (routeAdded(subscription)) {
+                        findStartPoint(subscription);
+                    } else {
+                        decideAll(subscription, SUCCESS);
+                    }
+                },
+                fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
+    }
+
+    /** @return false if the subscription has ended meanwhile */
+    private boolean routeAdded(SubscriptionState subscription) {
+        subscription.routed = true;
+        subscription.failure = null;
+        if (subscription.delivery != null) {
+            subscription.delivery.routed();
+        }
+        if (subscription.ended) {
+            removeRoute(subscription);
+        }
+        return !subscription.ended;
+    }
+
+    /**
+     * Makes the client a member of the group of a shared subscription. Requests wait for that, unless a stored
+     * session resumes and its client does not subscribe again.
+     */
+    private void join(SubscriptionState subscription, OrderBy order, Consumer<Throwable> onFailure) {
+        GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
+        LocalGroup group = loop.node().groups().open(name, loop);
+        SharedSubscription joining = delivery.share(group, subscription.wanted);
+        connection.call(
+                () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),
+                joined -> {
+                    if (subscription.ended || connection.hasInputEnded()) {
+                        joining.stop();
+                    }
+                    if (!subscription.ended) {
+                        subscription.share = joining;
+                        joining.grant(subscription.wanted);
+                        meters.subscriptions.up();
+                    }
+                    if (!subscription.waiting.isEmpty()) {
+                        store(subscription, StartPoint.EARLIEST, () -> decideAll(subscription, SUCCESS));
+                    }
+                },
+                onFailure);
+    }
+
+    private void findStartPoint(SubscriptionState subscription) {
+        connection.call(
+                () -> queues.startPoint(subscription.filter),
+                from -> deliver(subscription, from),
+                fault -> failed(subscription, fault, () -> findStartPoint(subscription)));
+    }
+
+    private void deliver(SubscriptionState subscription, StartPoint from) {
+        if (!subscription.ended) {
+            subscription.failure = null;
+            try {
+                QueueName queue = queues.queueOf(subscription.filter);
+                subscription.delivery = delivery.subscribe(queue, from, subscription.wanted.qos());
+                subscription.delivery.grant(subscription.wanted);
+                subscription.delivery.awaitPrefetch();
+            } catch (RuntimeException e) { // plug-ins may throw anything
+                failed(subscription, e, () -> deliver(subscription, from));
+                return;
+            }
+            meters.subscriptions.up();
+        }
+        store(subscription, from, () -> decideAll(subscription, SUCCESS));
+    }
+
+    /** Stores a subscription before it is granted [MQTT-3.1.2-4]. */
+    private void store(SubscriptionState subscription, StartPoint from, Runnable then) {
+        if (!writer.isStored() || subscription.ended || subscription.isStored()) {
+            then.run();
+            return;
+        }
+        Subscription written = subscription.wanted;
+        writer.add(subscription.change(queues.queueOf(subscription.filter), from));
+        CompletionStage<Void> unused = writer.flushSoon().whenComplete((done, fault) -> {
+            subscription.written(written, fault == null);
+            then.run(); // even if the session ends, because the pending request must be removed
+        });
+    }
+
+    /** @param step is repeated, unless it can never succeed */
+    private void failed(SubscriptionState subscription, Throwable fault, Runnable step) {
+        if (GatewayException.of(fault).category() == Category.REFUSED) {
+            refuse(subscription, GatewayException.plainText(fault));
+            return;
+        }
+        subscription.failure = GatewayException.plainText(fault);
+        Future<?> unused = connection.schedule(
+                () -> {
+                    if (!subscription.ended) {
+                        step.run();
+                    }
+                },
+                STEP_RETRY);
+    }
+
+    private void refuse(SubscriptionState subscription, String cause) {
+        meters.notSubscribed(connection.client().id(), subscription.filter, cause);
+        remove(subscription);
+        removeRoute(subscription);
+        decideAll(subscription, UNSPECIFIED_ERROR);
+    }
+
+    private void withdraw(SubscriptionState subscription) {
+        subscription.withdrawn = true;
+        unsubscribe(subscription);
+        decideAll(subscription, UNSPECIFIED_ERROR);
+    }
+
+    /** @param result {@link ReasonCode#SUCCESS} if the subscription is granted, or an error */
+    private void decideAll(SubscriptionState subscription, int result) {
+        List<Request> waiting = List.copyOf(subscription.waiting);
+        subscription.waiting.clear(); // first: the last answer can end the session, which decides again
+        waiting.forEach(request -> decide(request, result));
+    }
+
+    private void decide(Request request, int result) {
+        if (request.code != Request.UNDECIDED) {
+            return; // a later filter of the packet has withdrawn it
+        }
+        if (result != SUCCESS) {
+            meters.subscriptionsRefused.increment();
+        }
+        request.decide(result);
+    }
+
+    /** For a packet that still waits when the session ends. {@link #storeUnfinished} must follow. */
+    void subscribeAtEnd(Subscribe packet) {
+        OrderBy order = OrderBy.wantedBy(packet.userProperties());
+        for (Subscription wanted : packet.requests()) {
+            if (checks.check(connection.client(), wanted, order) != SUCCESS) {
+                continue;
+            }
+            SubscriptionState existing = subscriptions.get(wanted.filter());
+            if (existing != null) {
+                existing.wanted = wanted;
+            } else if (checks.hasRoomFor(connection.client(), wanted.filter(), subscriptions.size(), characters)) {
+                add(wanted);
+            }
+        }
+    }
+
+    /**
+     * Stores the subscriptions that are not finished when a persistent session ends. Many clients do not subscribe again
+     * if their session is present.
+     */
+    void storeUnfinished() {
+        if (!writer.isStored() || !queues.canDeliver()) {
+            return;
+        }
+        for (SubscriptionState subscription : subscriptions.values()) {
+            if (!subscription.isStored()) { // a position that was written before stays
+                StartPoint from = subscription.filter.isShared() ? StartPoint.EARLIEST : queues.recentPoint();
+                writer.add(subscription.change(queues.queueOf(subscription.filter), from));
+            }
+        }
+    }
+
+    /** @return reason codes for the UNSUBACK, one for each filter */
+    List<Integer> unsubscribe(List<TopicFilter> filters) {
+        List<Integer> codes = new ArrayList<>(filters.size());
+        for (TopicFilter filter : filters) {
+            SubscriptionState subscription = subscriptions.get(filter);
+            codes.add(subscription == null ? ReasonCode.NO_SUBSCRIPTION_EXISTED : SUCCESS);
+            if (subscription != null) {
+                events.subscribedBeforeEnd(subscription);
+                unsubscribe(subscription);
+            }
+        }
+        events.unsubscribed(filters, codes);
+        return codes;
+    }
+
+    private void unsubscribe(SubscriptionState subscription) {
+        if (remove(subscription)) {
+            end(subscription);
+            storeEnd(subscription.filter);
+        }
+    }
+
+    private boolean remove(SubscriptionState subscription) {
+        boolean removed = subscriptions.remove(subscription.filter, subscription);
+        if (removed) {
+            characters -= subscription.filter.value().length();
+        }
+        return removed;
+    }
+
+    private void storeEnd(TopicFilter filter) {
+        writer.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter)));
+    }
+
+    /** The client is leaving, so other members get the messages of its groups. A stored session stays subscribed. */
+    void stopShared() {
+        for (SubscriptionState subscription : subscriptions.values()) {
+            if (subscription.share != null) {
+                subscription.share.stop();
+            }
+        }
+    }
+
+    void close() {
+        subscriptions.values().forEach(this::end);
+        subscriptions.clear();
+    }
+
+    private void end(SubscriptionState subscription) {
+        subscription.ended = true;
+        if (subscription.delivery != null) {
+            delivery.unsubscribe(subscription.delivery);
+        } else if (subscription.share != null) {
+            subscription.share.stop();
+        }
+        if (subscription.isDelivering()) {
+            meters.subscriptions.down();
+        }
+        removeRoute(subscription);
+    }
+
+    /** A route that is still being added is removed by {@link #routeAdded}. */
+    private void removeRoute(SubscriptionState subscription) {
+        if (subscription.routed) {
+            subscription.routed = false;
+            routes.remove(subscription.filter);
+        }
+    }
+}
