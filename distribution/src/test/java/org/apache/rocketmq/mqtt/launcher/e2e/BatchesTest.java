@@ -45,6 +45,7 @@ final class BatchesTest {
             devices.add(gateway.hive().toAsync());
         }
         publish(devices.get(0), parent + "/0", "alone").get(30, SECONDS);
+        double retries = gateway.metric("mqtt_store_retries");
         List<CompletableFuture<?>> published = new ArrayList<>();
         for (int i = 0; i < MESSAGES; i++) {
             for (int device = 0; device < DEVICES; device++) {
@@ -52,6 +53,9 @@ final class BatchesTest {
             }
         }
         CompletableFuture.allOf(published.toArray(new CompletableFuture<?>[0])).get(60, SECONDS);
+        assertThat(gateway.metric("mqtt_store_retries") - retries)
+                .as("the broker takes batches")
+                .isLessThan(DEVICES);
         List<MessageExt> received = receive(gateway, parent, MESSAGES * DEVICES + 1);
 
         for (int device = 0; device < DEVICES; device++) {

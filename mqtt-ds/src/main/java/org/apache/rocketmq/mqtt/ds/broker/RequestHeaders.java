@@ -33,7 +33,8 @@ final class RequestHeaders {
         header.setF(0);
         header.setG(System.currentTimeMillis());
         header.setH(0);
-        header.setI(MessageDecoder.messageProperties2String(properties));
+        // A broker reads an empty field as null, and would then compute another signature.
+        header.setI(properties.isEmpty() ? null : MessageDecoder.messageProperties2String(properties));
         header.setJ(0);
         header.setK(false);
         header.setM(false);
