@@ -49,7 +49,8 @@ final class BrokerKillTest {
                 .serverPort(gateway.address().getPort())
                 .automaticReconnectWithDefaultConfig()
                 .buildAsync();
-        publisher.connect().get(20, SECONDS);
+        // If the broker is away for longer than storeTimeoutMs, the publisher must connect and send again.
+        publisher.connectWith().cleanSession(false).send().get(20, SECONDS);
         Set<String> acknowledged = ConcurrentHashMap.newKeySet();
         for (int i = 0; i < MESSAGES; i++) {
             String payload = Integer.toString(i);
