@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -27,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
@@ -131,6 +133,25 @@ final class PublisherOrderTest {
             assertThat(there.stored())
                     .usingRecursiveFieldByFieldElementComparator()
                     .containsAll(here.stored());
+        }
+    }
+
+    @Test
+    void offersTheMessagesOfABurstFromMemoryAtEveryGateway() throws Exception {
+        PublishHistory history = new PublishHistory();
+        try (Subscriber here = a.subscribe(parent + "/3");
+                Subscriber there = b.subscribe(parent + "/4")) {
+            // The first messages to a topic are read from the broker, and so are those that a pull finds first.
+            await().atMost(20, SECONDS).until(() -> {
+                done(Stages.all(burst(() -> IntStream.range(1, 10)
+                        .mapToObj(i -> a.server.store().append(message(i, Qos.AT_LEAST_ONCE), history))
+                        .toList())));
+                return !here.early().isEmpty() && !there.early().isEmpty();
+            });
+
+            assertThat(here.early()).containsOnly("3");
+            assertThat(there.early()).containsOnly("4");
+            awaitPayloads(there, Collections.nCopies((int) references(), "4"));
         }
     }
 

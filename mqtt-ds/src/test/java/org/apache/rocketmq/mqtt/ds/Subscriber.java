@@ -86,7 +86,12 @@ final class Subscriber implements AutoCloseable {
         }
         positions.put(queue, position);
         for (long number = window.early().first(); number < window.early().end(); number++) {
-            early.add(window.early().get(number).message().payload().utf8());
+            early.add(window.early()
+                    .get(number)
+                    .firstMessage()
+                    .message()
+                    .payload()
+                    .utf8());
         }
     }
 

@@ -48,6 +48,16 @@ public record StoredMessage(
         return new StoredMessage(NONE, offset, commitLogOffset, storedAtMillis, 0, parts);
     }
 
+    /** One of the {@link #parts} of an entry, with its number among all that were stored together. */
+    public static StoredMessage part(Message message, int number, long commitLogOffset, long storedAtMillis) {
+        return new StoredMessage(message, -1L - number, commitLogOffset, storedAtMillis);
+    }
+
+    /** The first of the {@link #parts}, or this entry if it has none. */
+    public StoredMessage firstMessage() {
+        return parts.isEmpty() ? this : parts.get(0);
+    }
+
     /** The approximate size in memory, in bytes. */
     public int weight() {
         int weight = message.weight();

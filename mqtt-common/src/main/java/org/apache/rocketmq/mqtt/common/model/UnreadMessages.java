@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.common.model;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,10 @@ public final class UnreadMessages {
     private long heldWeight;
     private long readTo = -1;
 
-    private record Announced(long position, @Nullable Message message) {
+    /** @param content null if the message must be read */
+    private record Announced(long position, @Nullable Content content) {
         int weight() {
-            return message == null ? 0 : message.weight();
+            return content == null ? 0 : content.message().weight();
         }
     }
 
@@ -39,8 +42,17 @@ public final class UnreadMessages {
      *
      * @param stream a gateway announces the messages of each publisher and topic in order as long as it uses the same
      *     stream. When it may have failed to announce one, it starts another
+     * @param part its number among the {@linkplain StoredMessage#parts parts} of an entry, or {@link #WHOLE}
      */
-    public record Content(Message message, long stream) {}
+    public record Content(Message message, long stream, int part) {
+
+        /** The message has an entry of its own in the queue. */
+        public static final int WHOLE = -1;
+
+        public Content(Message message, long stream) {
+            this(message, stream, WHOLE);
+        }
+    }
 
     /**
      * Adds a message, unless it was read already.
@@ -56,14 +68,12 @@ public final class UnreadMessages {
         }
         // Earlier messages of a new stream may have been announced before there was a subscriber.
         boolean isFirst = content != null && isNew(content.stream());
-        Message message =
-                content == null || isFirst || !hasRoom(content.message(), maxWeight) ? null : content.message();
-        Announced announced = new Announced(position, message);
-        if (message != null && held.isEmpty()) {
-            show(announced, message);
+        Content kept = content == null || isFirst || !hasRoom(content.message(), maxWeight) ? null : content;
+        if (kept != null && held.isEmpty()) {
+            show(position, kept);
             return true;
         }
-        hold(announced);
+        hold(new Announced(position, kept));
         return false;
     }
 
@@ -78,14 +88,21 @@ public final class UnreadMessages {
         return early.size() + held.size() < MOST && weight() + message.weight() <= maxWeight;
     }
 
-    private void show(Announced announced, Message message) {
-        StoredMessage next = new StoredMessage(message, early.end(), announced.position(), System.currentTimeMillis());
+    private void show(long position, Content content) {
+        long now = System.currentTimeMillis();
+        StoredMessage next = content.part() == Content.WHOLE
+                ? new StoredMessage(content.message(), early.end(), position, now)
+                : StoredMessage.ofParts(
+                        early.end(),
+                        position,
+                        now,
+                        List.of(StoredMessage.part(content.message(), content.part(), position, now)));
         early = early.append(List.of(next), MOST, Long.MAX_VALUE);
     }
 
     private void hold(Announced announced) {
         Announced last = held.peekLast();
-        if (announced.message() == null && last != null && last.message() == null) {
+        if (announced.content() == null && last != null && last.content() == null) {
             held.removeLast();
             held.addLast(new Announced(Math.max(last.position(), announced.position()), null));
         } else {
@@ -103,11 +120,11 @@ public final class UnreadMessages {
         }
         early = early.from(unread); // a reader skips the others that were read
         Announced next;
-        while ((next = held.peekFirst()) != null && (next.message() != null || next.position() <= readTo)) {
+        while ((next = held.peekFirst()) != null && (next.content() != null || next.position() <= readTo)) {
             held.removeFirst();
             heldWeight -= next.weight();
-            if (next.message() != null && next.position() > readTo) {
-                show(next, next.message());
+            if (next.content() != null && next.position() > readTo) {
+                show(next.position(), next.content());
             }
         }
     }
@@ -123,6 +140,21 @@ public final class UnreadMessages {
     /** The available messages, numbered without gaps. Those read meanwhile may still be among them. */
     public MessageWindow early() {
         return early;
+    }
+
+    /** The messages that were announced with their content, by their commit log offsets. */
+    public Map<Long, Message> contents() {
+        Map<Long, Message> contents = new HashMap<>();
+        for (long number = early.first(); number < early.end(); number++) {
+            StoredMessage each = early.get(number).firstMessage();
+            contents.put(each.commitLogOffset(), each.message());
+        }
+        for (Announced each : held) {
+            if (each.content() != null) {
+                contents.put(each.position(), each.content().message());
+            }
+        }
+        return contents;
     }
 
     /** Whether a message was announced that is neither read nor available. */

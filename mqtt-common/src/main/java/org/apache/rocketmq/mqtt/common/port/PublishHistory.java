@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishHistory {
 
-    static final int MOST = 64;
+    static final int MOST = 256;
     private static final float USUAL_LOAD = 0.75f;
 
     private @Nullable Map<TopicName, String> brokers; // null until the first message

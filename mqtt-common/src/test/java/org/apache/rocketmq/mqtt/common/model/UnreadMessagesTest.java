@@ -23,6 +23,19 @@ final class UnreadMessagesTest {
     }
 
     @Test
+    void tellsWhereToReadAMessageOfABurstAgain() {
+        Message message = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
+        unread.announce(1, new Content(message, 9), Long.MAX_VALUE);
+        unread.readTo(1);
+
+        unread.announce(105, new Content(message, 9, 5), Long.MAX_VALUE);
+
+        StoredMessage early = unread.early().get(unread.early().first()).firstMessage();
+        assertThat(early).isEqualTo(StoredMessage.part(message, 5, 105, early.storedAtMillis()));
+        assertThat(unread.contents()).containsOnlyKeys(105L);
+    }
+
+    @Test
     void messagesWithContentAreAvailableAtOnce() {
         assertThat(announce(30)).isTrue();
         assertThat(announce(20)).isTrue();

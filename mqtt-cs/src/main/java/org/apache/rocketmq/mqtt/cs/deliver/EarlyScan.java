@@ -34,7 +34,7 @@ final class EarlyScan {
         StoredMessage first = null;
         next = Math.max(next, early.first());
         for (long number = next; number < early.end() && (first == null || number < sortedFrom); number++) {
-            StoredMessage message = early.get(number);
+            StoredMessage message = early.get(number).firstMessage();
             long position = message.commitLogOffset();
             if (position >= from && !sent.contains(position)) {
                 first = first == null || position < first.commitLogOffset() ? message : first;

@@ -152,7 +152,7 @@ final class BurstWriter {
         return senders.submit(new OrderedSender.Key(Reference.topicOf(id), new TopicName(key), null), reference)
                 .handle((stored, fault) -> {
                     if (fault == null) {
-                        referred(stored, queues, messages);
+                        referred(reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
                         notReferred(broker, reference, queues, messages);
@@ -172,14 +172,15 @@ final class BurstWriter {
                 message.publication().message().weight());
     }
 
-    private void referred(Stored reference, Set<QueueName> queues, List<Unlisted> messages) {
+    private void referred(Outgoing reference, Stored stored, List<Unlisted> messages) {
         references.increment();
-        long last = reference.position();
-        if (last != ArrivalListener.UNKNOWN) {
-            last += messages.size() - 1;
-            reference.broker().acknowledgedAt(last);
+        long first = stored.position();
+        if (first != ArrivalListener.UNKNOWN) {
+            stored.broker().acknowledgedAt(first + messages.size() - 1);
         }
-        senders.announce(queues, reference.broker(), last, null);
+        for (int number = 0; number < messages.size(); number++) {
+            senders.announcePart(messages.get(number).publication(), number, reference, stored);
+        }
         messages.forEach(each -> each.publication().finish(null));
     }
 

@@ -3,10 +3,12 @@ package org.apache.rocketmq.mqtt.ds.lmq;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -33,8 +35,11 @@ record QueueReader(
     /** As much as brokers return for one pull. */
     private static final long MOST_REFERENCED_BYTES = 256 << 10;
 
-    /** @param first offset of the first message; above the requested offset if messages there have expired */
-    record ReadResult(PullResponse response, long first, List<StoredMessage> messages) {
+    /**
+     * @param first offset of the first message; above the requested offset if messages there have expired
+     * @param unannounced the indexes of the references with messages that were not announced
+     */
+    record ReadResult(PullResponse response, long first, List<StoredMessage> messages, List<Integer> unannounced) {
 
         /** Whether the queue had no further messages. */
         boolean isAtEnd() {
@@ -44,7 +49,7 @@ record QueueReader(
 
     /** @param max messages, including those that references name; the first entry may name more */
     CompletionStage<ReadResult> read(long offset, int max, long holdMillis) {
-        return pull(offset, max, holdMillis).thenCompose(response -> decode(response, offset, max));
+        return pull(offset, max, holdMillis).thenCompose(response -> decode(response, offset, max, Map::of));
     }
 
     /** The first step of {@link #read}. */
@@ -52,8 +57,13 @@ record QueueReader(
         return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis);
     }
 
-    /** The second step of {@link #read}. It reads the messages of references, and may leave out the last entries. */
-    CompletionStage<ReadResult> decode(PullResponse response, long offset, int max) {
+    /**
+     * The second step of {@link #read}. It reads the messages of references, and may leave out the last entries.
+     *
+     * @param announced messages that need not be read, by their log positions
+     */
+    CompletionStage<ReadResult> decode(
+            PullResponse response, long offset, int max, Supplier<Map<Long, Message>> announced) {
         int count = response.messages().size();
         // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
         long first = count == 0 ? offset : Math.max(offset, response.next() - count);
@@ -88,11 +98,37 @@ record QueueReader(
                 && queue.broker().takesMessages()) {
             fillers.store(queue, lag);
         }
-        return resolve(references, messages).thenApply(resolved -> new ReadResult(response, first, messages));
+        List<Unresolved> unannounced =
+                references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
+        return resolve(unannounced, messages)
+                .thenApply(resolved -> new ReadResult(
+                        response,
+                        first,
+                        messages,
+                        unannounced.stream().map(Unresolved::index).toList()));
     }
 
     /** @param index of the reference among the entries that were read */
-    private record Unresolved(int index, Reference reference, List<Integer> numbers) {}
+    private record Unresolved(int index, Reference reference, List<Integer> numbers) {
+        long firstPosition(List<StoredMessage> entries) {
+            return entries.get(index).commitLogOffset() - (reference.targets().size() - 1);
+        }
+    }
+
+    /** Like {@link #resolve}, for the references that have only announced messages. Returns the others. */
+    private List<Unresolved> resolveAnnounced(
+            List<Unresolved> references, List<StoredMessage> entries, Map<Long, Message> announced) {
+        List<Unresolved> others = new ArrayList<>(0);
+        for (Unresolved each : references) {
+            long first = each.firstPosition(entries);
+            if (each.numbers.stream().allMatch(number -> announced.containsKey(first + number))) {
+                replace(each, entries, number -> announced.get(first + number));
+            } else {
+                others.add(each);
+            }
+        }
+        return others;
+    }
 
     /** Replaces the entries of references by entries with their messages. */
     private CompletionStage<Void> resolve(List<Unresolved> references, List<StoredMessage> entries) {
@@ -123,15 +159,14 @@ record QueueReader(
 
     private void replace(Unresolved unresolved, List<StoredMessage> entries, IntFunction<@Nullable Message> messages) {
         StoredMessage entry = entries.get(unresolved.index);
-        long firstPosition =
-                entry.commitLogOffset() - (unresolved.reference.targets().size() - 1);
+        long firstPosition = unresolved.firstPosition(entries);
         List<StoredMessage> parts = new ArrayList<>(unresolved.numbers.size());
         for (int number : unresolved.numbers) {
             Message message = messages.apply(number);
             if (message == null) {
                 meters.expired.increment();
             } else {
-                parts.add(new StoredMessage(message, -1L - number, firstPosition + number, entry.storedAtMillis()));
+                parts.add(StoredMessage.part(message, number, firstPosition + number, entry.storedAtMillis()));
             }
         }
         entries.set(

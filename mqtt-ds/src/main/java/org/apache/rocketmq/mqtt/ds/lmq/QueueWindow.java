@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.lmq;
 
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -132,6 +133,11 @@ final class QueueWindow {
         }
         replace(messages);
         return true;
+    }
+
+    /** See {@link UnreadMessages#contents}. */
+    synchronized Map<Long, Message> announced() {
+        return unread.contents();
     }
 
     /** Forgets the announced messages: they do not appear in the queue. */

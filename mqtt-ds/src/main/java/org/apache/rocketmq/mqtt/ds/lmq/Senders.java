@@ -96,7 +96,7 @@ record Senders(SendContext context, StoreSettings settings, Cluster cluster, Arr
         return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
             // A subscriber could get an earlier copy after later messages.
             boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
-            Content content = contentOf(publication, mustBeRead ? null : stored);
+            Content content = contentOf(publication, mustBeRead ? null : stored, Content.WHOLE);
             if (fault == null) {
                 announce(send.queues(), stored.broker(), stored.position(), content);
             } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
@@ -105,12 +105,20 @@ record Senders(SendContext context, StoreSettings settings, Cluster cluster, Arr
         });
     }
 
+    /** Announces a message of a burst, which has its number in the reference that was stored. */
+    void announcePart(Publication publication, int number, Outgoing reference, Stored stored) {
+        long position =
+                stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
+        Content content = contentOf(publication, reference.mayHaveCopy() ? null : stored, number);
+        announce(publication.queues(), stored.broker(), position, content);
+    }
+
     /**
      * What subscribers can get before they could read the message.
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    private static @Nullable Content contentOf(Publication publication, @Nullable Stored stored) {
+    private static @Nullable Content contentOf(Publication publication, @Nullable Stored stored, int part) {
         Message message = publication.message();
         PublishHistory history = publication.history();
         if (history == null) {
@@ -122,7 +130,7 @@ record Senders(SendContext context, StoreSettings settings, Cluster cluster, Arr
         }
         boolean isAllowed = history.stored(message, stored.broker().name())
                 && !stored.broker().capabilities().sends().showsLate();
-        return isAllowed && message.weight() <= MAX_IN_MEMORY ? new Content(message, OWN_STREAM) : null;
+        return isAllowed && message.weight() <= MAX_IN_MEMORY ? new Content(message, OWN_STREAM, part) : null;
     }
 
     void announce(Collection<QueueName> queues, Broker broker, long position, @Nullable Content content) {

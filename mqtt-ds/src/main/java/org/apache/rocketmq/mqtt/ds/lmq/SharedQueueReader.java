@@ -280,7 +280,7 @@ final class SharedQueueReader implements SharedQueue {
                 CompletionStage<PullResponse> pulled = fault == null
                         ? CompletableFuture.completedStage(response)
                         : CompletableFuture.failedStage(fault);
-                pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL))
+                pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL, window::announced))
                         .whenComplete(this::onPullDone);
             }
         });
@@ -366,7 +366,7 @@ final class SharedQueueReader implements SharedQueue {
         Map<String, Long> latest = new HashMap<>();
         for (int i = 0; i < result.messages().size(); i++) {
             StoredMessage entry = result.messages().get(i);
-            if (!entry.parts().isEmpty() || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
+            if (result.unannounced().contains(i) || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
                 MessageCodec.indexedQueues(result.response().messages().get(i))
                         .forEach(name -> latest.put(name, entry.commitLogOffset()));
             }

@@ -137,7 +137,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (isCluster) {
             ArrivalNotice notice = new ArrivalNotice(queue, broker.name(), position);
             ArrivalNotice sent = content != null && content.message().weight() <= MOST_SENT
-                    ? new ArrivalNotice(queue, broker.name(), position, content.message())
+                    ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part())
                     : notice;
             // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
             recent.add(notice, System.nanoTime());
@@ -240,7 +240,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         if (isComparable && position != UNKNOWN) {
             broker.acknowledgedAt(position); // clients that connect again start behind it
         }
-        Content content = notice.message() == null ? null : new Content(notice.message(), stream);
+        Content content = notice.message() == null ? null : new Content(notice.message(), stream, notice.part());
         own.onArrival(notice.queue(), broker, isComparable ? position : UNKNOWN, content, Source.PEER);
     }
 

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +20,20 @@ import org.jspecify.annotations.Nullable;
  * Tells another gateway of a message in a light queue, at a log position or {@link ArrivalListener#UNKNOWN}.
  *
  * @param message null if the gateway must read the message from the broker
+ * @param part see {@link Content#part}
  */
 record ArrivalNotice(
         QueueName queue,
         String broker,
         long position,
-        @Nullable Message message) {
+        @Nullable Message message,
+        int part) {
 
     private static final byte VERSION = 1;
+
+    ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
+        this(queue, broker, position, message, Content.WHOLE);
+    }
 
     ArrivalNotice(QueueName queue, String broker, long position) {
         this(queue, broker, position, null);

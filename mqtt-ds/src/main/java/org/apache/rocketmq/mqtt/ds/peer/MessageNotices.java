@@ -15,6 +15,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,8 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
     /** The message of the last notice that has one, which is also in this queue. */
     private static final byte SAME_MESSAGE = 2;
+    /** The number of a message in its burst (1 byte), and then one of the above. Only for gateways that read references. */
+    private static final byte PART = 3;
 
     /**
      * Binary format: version (1 byte), stream (8), number of notices (4); per notice the names of queue and broker, the
@@ -52,6 +55,10 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 out.writeUTF(notice.broker());
                 out.writeLong(notice.position());
                 Message message = notice.message();
+                if (notice.part() != Content.WHOLE) {
+                    out.writeByte(PART);
+                    out.writeByte(notice.part());
+                }
                 if (message == null) {
                     out.writeByte(NOTHING);
                 } else if (message == last) {
@@ -95,8 +102,10 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 String broker = in.readUTF();
                 long position = in.readLong();
                 int kind = in.readByte();
+                int part = kind == PART ? in.readUnsignedByte() : Content.WHOLE;
+                kind = kind == PART ? in.readByte() : kind;
                 last = kind == MESSAGE ? message(in) : last;
-                notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last));
+                notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part));
             }
             return new MessageNotices(stream, notices);
         } catch (IOException e) {

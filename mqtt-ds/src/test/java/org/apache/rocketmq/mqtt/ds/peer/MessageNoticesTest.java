@@ -30,7 +30,9 @@ final class MessageNoticesTest {
                         new ArrivalNotice(QUEUE, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "brökér", ArrivalListener.UNKNOWN),
                         new ArrivalNotice(OTHER, "brökér", 7, message),
-                        new ArrivalNotice(QUEUE, "broker-b", 8, empty)));
+                        new ArrivalNotice(QUEUE, "broker-b", 8, empty),
+                        new ArrivalNotice(QUEUE, "broker-b", 163, message, 63),
+                        new ArrivalNotice(OTHER, "broker-b", 163, message, 63)));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 
