@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -47,13 +48,13 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
-import org.apache.rocketmq.mqtt.ds.lmq.LmqMessageStore;
-import org.apache.rocketmq.mqtt.ds.lmq.LmqRetryStore;
-import org.apache.rocketmq.mqtt.ds.lmq.MissedMessageSweep;
-import org.apache.rocketmq.mqtt.ds.lmq.RecentBursts;
-import org.apache.rocketmq.mqtt.ds.lmq.SubscribedQueues;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
+import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
+import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
+import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
+import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the message store, the light queues and the reader of backend messages on one RocketMQ cluster. */
@@ -153,7 +154,8 @@ public final class DataServer implements AutoCloseable {
                 meters);
         QueueDirectory queues = new QueueDirectory(routes);
         RecentBursts bursts = new RecentBursts();
-        subscribedQueues = new SubscribedQueues(settings, cluster, bursts, this::startReading, scheduler, meters);
+        subscribedQueues =
+                new SubscribedQueues(settings.forReading(), cluster, bursts, this::startReading, scheduler, meters);
         cluster.listen(subscribedQueues);
         interestedNodes = new InterestedNodes(routes);
         arrivals = new ArrivalExchange(
@@ -167,9 +169,9 @@ public final class DataServer implements AutoCloseable {
                 scheduler,
                 meters);
         sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
-        noticeQueues = new NoticeQueueReaders(gateways.nodes(), settings, cluster, arrivals, scheduler);
+        noticeQueues = new NoticeQueueReaders(gateways.nodes(), settings.pullHold(), cluster, arrivals, scheduler);
         store = new LmqMessageStore(
-                settings,
+                settings.forSending(),
                 cluster,
                 new LmqMessageStore.Directories(parents, topics, queues, bursts),
                 scheduler,
@@ -179,7 +181,8 @@ public final class DataServer implements AutoCloseable {
                 meters);
         retries = new LmqRetryStore(store, meters);
         backend = new BackendReader(
-                settings,
+                settings.feedTopics(),
+                settings.pullHold(),
                 cluster,
                 parents,
                 topics,
@@ -221,7 +224,7 @@ public final class DataServer implements AutoCloseable {
                     .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
-            noticeQueues.start();
+            noticeQueues.start(settings.refreshInterval());
             routes.listen(interestedNodes);
             arrivals.start();
             routes.listen(arrivals);

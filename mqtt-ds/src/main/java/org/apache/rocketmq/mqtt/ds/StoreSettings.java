@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
+import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
+import org.apache.rocketmq.mqtt.ds.send.SendSettings;
 
 /**
  * Settings of the data server.
@@ -50,9 +53,8 @@ public record StoreSettings(
         boolean deliverFromMemory,
         BrokerChoice brokerChoice) {
 
-    /** Bytes of a message. Brokers close the shared connection if a frame, with 32 KB of properties, is too large. */
-    public static final int LARGEST_MESSAGE =
-            Integer.getInteger("com.rocketmq.remoting.frameMaxLength", 1 << 24) - (1 << 16);
+    /** Bytes of a message that brokers can take. */
+    public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
 
     public StoreSettings {
         nameServers = List.copyOf(nameServers);
@@ -119,5 +121,22 @@ public record StoreSettings(
         if (value < least) {
             throw new IllegalArgumentException(name + ": " + value + " (expected: >= " + least + ")");
         }
+    }
+
+    public SendSettings forSending() {
+        return new SendSettings(
+                dispatchTopic,
+                retryTopic,
+                notifyRetryTopic,
+                sendTimeout,
+                storeTimeout,
+                pendingMemory,
+                awaitSlave,
+                deliverFromMemory,
+                brokerChoice);
+    }
+
+    ReadSettings forReading() {
+        return new ReadSettings(dispatchTopic, pullHold, windowMemory);
     }
 }

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 
 /** Builds the settings of a data server, from the default values of the configuration. */
 public final class TestSettings {

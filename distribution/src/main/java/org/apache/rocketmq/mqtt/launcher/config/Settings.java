@@ -21,10 +21,10 @@ import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
-import org.apache.rocketmq.mqtt.ds.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
+import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 record AgreedStartPoints(Bookmarks bookmarks) {
 
+    /** Stands for all topics: the key of filters that start with a wildcard. */
+    static final String ALL = "*";
+
     private static final String PREFIX = "feed/from/";
     private static final long ABSENT = -1;
 
@@ -54,7 +57,7 @@ record AgreedStartPoints(Bookmarks bookmarks) {
     CompletionStage<Boolean> delete(
             String handler, String topic, Map<String, Long> loaded, Collection<String> checkpoints) {
         Map<String, Long> expected = new HashMap<>();
-        expected.put(prefix(handler, BackendReader.ALL), ABSENT);
+        expected.put(prefix(handler, ALL), ABSENT);
         String counter = prefix(handler, topic);
         expected.put(counter, loaded.getOrDefault(counter, ABSENT));
         Map<String, Long> removals = new HashMap<>();

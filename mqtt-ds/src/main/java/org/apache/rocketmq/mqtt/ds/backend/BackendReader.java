@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -22,8 +24,6 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.Stages;
-import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.CommitLogTracker;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
@@ -42,9 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackendReader implements RouteListener, AutoCloseable {
 
-    /** Stands for all topics: the key of filters that start with a wildcard. */
-    static final String ALL = "*";
-
     private static final Logger LOG = LoggerFactory.getLogger(BackendReader.class);
 
     /** Interval between checkpoints: after a crash, the messages since the last one are handled again. */
@@ -59,7 +56,8 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     private List<TopicShard> shards = List.of();
 
     public BackendReader(
-            StoreSettings settings,
+            Set<String> directTopics,
+            Duration pullHold,
             Cluster cluster,
             ParentTopics parents,
             TopicDirectory topics,
@@ -71,7 +69,6 @@ public final class BackendReader implements RouteListener, AutoCloseable {
             Meters meters) {
         this.parents = parents;
         Executor owner = task -> scheduler.after(0, task);
-        Set<String> directTopics = settings.feedTopics();
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
         this.context = new BackendContext(
                 cluster,
@@ -87,7 +84,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         queues, dispatcher, meters.discard("feed_no_topic"), meters.discard("feed_invalid_property")),
                 new DirectMessageHandler(queues, dispatcher, new RetainedMessageWriter(retained, scheduler, meters)),
                 new BackendContext.PullTerms(
-                        settings.pullHold().toMillis(),
+                        pullHold.toMillis(),
                         meters.counter("mqtt_pulls", "kind", "feed"),
                         meters.counter("mqtt_feed_failures"),
                         meters.discard("feed_not_handled"),
@@ -100,7 +97,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         CommitLogTracker commitLogs = context.cluster().commitLogs();
         return commitLogs
                 .marksOfLastRun()
-                .thenCompose(marks -> context.starts().agree(DirectMessageHandler.NAME, ALL, marks))
+                .thenCompose(marks -> context.starts().agree(DirectMessageHandler.NAME, AgreedStartPoints.ALL, marks))
                 .thenAcceptAsync(
                         from -> {
                             TopicStart directFrom = new TopicStart(from, commitLogs.hadEarlierRun());
@@ -156,14 +153,14 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private void forEachReaderOf(String topic, Consumer<ShardReader> action) {
         shards.stream()
-                .filter(shard -> topic.equals(ALL) || shard.has(topic))
+                .filter(shard -> topic.equals(AgreedStartPoints.ALL) || shard.has(topic))
                 .forEach(shard -> shard.ifAssigned(action));
     }
 
     /** Always includes the default topic, which has the messages of missing topics: a topic may be created later. */
     private Set<String> topicsOf(TopicFilter filter) {
         return filter.startsWithWildcard()
-                ? Set.of(ALL)
+                ? Set.of(AgreedStartPoints.ALL)
                 : new LinkedHashSet<>(List.of(parents.of(filter.firstLevel()), parents.defaultTopic()));
     }
 

@@ -17,8 +17,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
-import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener;
-import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener.Source;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 
 /** Copies messages of backend services into the light queues that lack them. Retries until the brokers are back. */
 public final class LightQueueDispatcher {

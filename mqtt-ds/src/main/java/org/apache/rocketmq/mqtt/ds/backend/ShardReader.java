@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.ds.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +114,7 @@ final class ShardReader implements ShardAssignment {
         long longAgo = System.nanoTime() - KEEP_NANOS; // forget them at once: nothing reads them now
         known.stream().filter(topic -> !isSubscribed(topic)).forEach(topic -> unsubscribedSince.put(topic, longAgo));
         subscribed.topics().stream()
-                .filter(topic -> topic.equals(BackendReader.ALL) || inShard.test(topic))
+                .filter(topic -> topic.equals(AgreedStartPoints.ALL) || inShard.test(topic))
                 .forEach(this::subscribed);
         direct.readAll(directFrom);
         discoverTopics();
@@ -122,7 +122,7 @@ final class ShardReader implements ShardAssignment {
 
     private boolean isSubscribed(String topic) {
         return subscribed.has(topic)
-                || (subscribed.has(BackendReader.ALL) && context.allowed().test(topic));
+                || (subscribed.has(AgreedStartPoints.ALL) && context.allowed().test(topic));
     }
 
     private void unsubscribedNow(String topic) {
@@ -135,7 +135,7 @@ final class ShardReader implements ShardAssignment {
             return;
         }
         unsubscribedSince.keySet().removeIf(this::isSubscribed);
-        CompletionStage<Void> forgotten = topic.equals(BackendReader.ALL)
+        CompletionStage<Void> forgotten = topic.equals(AgreedStartPoints.ALL)
                 ? Stages.all(forgetting.values())
                 : forgetting.getOrDefault(topic, CompletableFuture.completedFuture(null));
         forgotten.thenCompose(done -> subscribed.start(topic)).whenComplete((from, fault) -> {
@@ -156,7 +156,7 @@ final class ShardReader implements ShardAssignment {
         if (over || !subscribed.has(topic)) {
             return;
         }
-        if (topic.equals(BackendReader.ALL)) {
+        if (topic.equals(AgreedStartPoints.ALL)) {
             routed.readAll(from);
             discoverTopics();
         } else {
@@ -169,7 +169,7 @@ final class ShardReader implements ShardAssignment {
         if (!loaded || over) {
             return;
         }
-        if (topic.equals(BackendReader.ALL)) {
+        if (topic.equals(AgreedStartPoints.ALL)) {
             routed.stopReadingAll();
             Set<String> known = new HashSet<>(routed.topics());
             known.addAll(checkpoints.topics(routed.name()));
@@ -232,7 +232,7 @@ final class ShardReader implements ShardAssignment {
                                             (deleted, fault) -> {
                                                 if (fault != null || !deleted) {
                                                     checkpoints.restore(taken);
-                                                    if (start != null && !topic.equals(BackendReader.ALL)) {
+                                                    if (start != null && !topic.equals(AgreedStartPoints.ALL)) {
                                                         routed.reopen(topic, start);
                                                     }
                                                 }

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
-import org.apache.rocketmq.mqtt.ds.Stages;
 import org.jspecify.annotations.Nullable;
 
 /** A shard of the topics, by the hash of their names. Owned by the scheduler's thread; begin and end hand over. */

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.StoredClientEvents;
-import org.apache.rocketmq.mqtt.ds.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 
 /** Finds events in the events topic, through the index that brokers keep of message keys. */

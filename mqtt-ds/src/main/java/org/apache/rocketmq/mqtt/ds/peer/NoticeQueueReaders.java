@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -13,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
@@ -32,24 +32,24 @@ public final class NoticeQueueReaders implements AutoCloseable {
     private final Nodes nodes;
     private final QueueName name;
     private final Cluster cluster;
-    private final StoreSettings settings;
+    private final Duration pullHold;
     private final ArrivalExchange arrivals;
     private final Scheduler scheduler;
     private final Map<Broker, Reader> readers = new ConcurrentHashMap<>();
     private volatile @Nullable RepeatingTask refreshing;
 
     public NoticeQueueReaders(
-            Nodes nodes, StoreSettings settings, Cluster cluster, ArrivalExchange arrivals, Scheduler scheduler) {
+            Nodes nodes, Duration pullHold, Cluster cluster, ArrivalExchange arrivals, Scheduler scheduler) {
         this.nodes = nodes;
         this.name = LmqNames.ofNodeQueue(nodes.self());
-        this.settings = settings;
+        this.pullHold = pullHold;
         this.cluster = cluster;
         this.arrivals = arrivals;
         this.scheduler = scheduler;
     }
 
-    public void start() {
-        refreshing = scheduler.every(settings.refreshInterval().toMillis(), this::readNewBrokers);
+    public void start(Duration refreshInterval) {
+        refreshing = scheduler.every(refreshInterval.toMillis(), this::readNewBrokers);
         nodes.listen(this::readNewBrokers);
     }
 
@@ -69,7 +69,7 @@ public final class NoticeQueueReaders implements AutoCloseable {
         QueueAddress queue = QueueAddress.ofLightQueue(broker, name.value());
         return new Reader(
                 queue,
-                ConsumeQueue.at(cluster.calls(), settings.pullHold().toMillis()).apply(queue),
+                ConsumeQueue.at(cluster.calls(), pullHold.toMillis()).apply(queue),
                 scheduler,
                 notices -> arrivals.receive(broker.name(), notices),
                 arrivals::countInvalid);

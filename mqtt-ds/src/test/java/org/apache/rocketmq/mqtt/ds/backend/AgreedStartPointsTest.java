@@ -52,12 +52,12 @@ final class AgreedStartPointsTest {
 
     @Test
     void keepsCheckpointsWhileAllTopicsAreRead() {
-        done(one.agree("routed", BackendReader.ALL, EARLY));
+        done(one.agree("routed", AgreedStartPoints.ALL, EARLY));
         Map<String, Long> loaded = done(one.load("routed", "t"));
         assertThat(done(one.delete("routed", "t", loaded, List.of("feed/routed/t/broker-a/0"))))
                 .isFalse();
-        Map<String, Long> all = done(one.load("routed", BackendReader.ALL));
-        assertThat(done(one.delete("routed", BackendReader.ALL, all, List.of())))
+        Map<String, Long> all = done(one.load("routed", AgreedStartPoints.ALL));
+        assertThat(done(one.delete("routed", AgreedStartPoints.ALL, all, List.of())))
                 .isTrue();
         assertThat(done(one.delete("routed", "t", loaded, List.of("feed/routed/t/broker-a/0"))))
                 .isTrue();

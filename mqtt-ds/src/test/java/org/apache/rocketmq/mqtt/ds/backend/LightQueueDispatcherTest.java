@@ -17,8 +17,8 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
-import org.apache.rocketmq.mqtt.ds.lmq.DelayedTasks;
 import org.junit.jupiter.api.Test;
 
 final class LightQueueDispatcherTest {

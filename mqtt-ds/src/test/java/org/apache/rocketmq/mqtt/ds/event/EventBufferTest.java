@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.ds.lmq.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.junit.jupiter.api.Test;
 
 final class EventBufferTest {

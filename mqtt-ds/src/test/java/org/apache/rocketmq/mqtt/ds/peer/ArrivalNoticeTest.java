@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.junit.jupiter.api.Test;
 
 final class ArrivalNoticeTest {

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.junit.jupiter.api.Test;
 
 final class NoticeBatcherTest {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
@@ -19,7 +20,6 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
-import org.apache.rocketmq.mqtt.ds.lmq.DelayedTasks;
 import org.junit.jupiter.api.Test;
 
 final class NoticeQueueReaderTest {

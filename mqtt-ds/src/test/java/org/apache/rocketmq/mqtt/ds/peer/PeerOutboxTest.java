@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.lmq.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.junit.jupiter.api.Test;
 
 final class PeerOutboxTest {

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.ds.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.ds.lmq.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.junit.jupiter.api.Test;
 
 final class RecentNoticesTest {

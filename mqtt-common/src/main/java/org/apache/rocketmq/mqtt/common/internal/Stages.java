@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** Combines completion stages. */
+public final class Stages {
+
+    private Stages() {}
+
+    /** Completes when all stages are done; fails if one of them fails. */
+    public static CompletionStage<Void> all(Collection<? extends CompletionStage<?>> stages) {
+        return CompletableFuture.allOf(
+                stages.stream().map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Starts an asynchronous operation on the thread of an executor. */
+    public static <T> CompletableFuture<T> start(Supplier<CompletionStage<T>> operation, Executor executor) {
+        return CompletableFuture.supplyAsync(operation, executor).thenCompose(stage -> stage);
+    }
+}

@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
+import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
+record QueueReader(
+        BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers, RecentBursts bursts) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
+
+    /** As much as brokers return for one pull. */
+    private static final long MOST_REFERENCED_BYTES = 256 << 10;
+
+    /**
+     * @param first offset of the first message; above the requested offset if messages there have expired
+     * @param unannounced the indexes of the references with messages that were not announced
+     */
+    record ReadResult(PullResponse response, long first, List<StoredMessage> messages, List<Integer> unannounced) {
+
+        /** Whether the queue had no further messages. */
+        boolean isAtEnd() {
+            return first + messages.size() >= response.max();
+        }
+    }
+
+    /** @param max messages, including those that references name; the first entry may name more */
+    CompletionStage<ReadResult> read(long offset, int max, long holdMillis) {
+        return pull(offset, max, holdMillis).thenCompose(response -> decode(response, offset, max, Map::of));
+    }
+
+    /** The first step of {@link #read}. */
+    CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis);
+    }
+
+    /**
+     * The second step of {@link #read}. It reads the messages of references, and may leave out the last entries.
+     *
+     * @param announced messages that need not be read, by their log positions
+     */
+    CompletionStage<ReadResult> decode(
+            PullResponse response, long offset, int max, Supplier<Map<Long, Message>> announced) {
+        int count = response.messages().size();
+        // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
+        long first = count == 0 ? offset : Math.max(offset, response.next() - count);
+        List<StoredMessage> messages = new ArrayList<>(count);
+        List<Unresolved> references = new ArrayList<>(0);
+        long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
+        int referenced = 0;
+        long referencedBytes = 0;
+        for (MessageExt stored : response.messages()) {
+            long at = first + messages.size();
+            lag = lagAfter(stored, at, lag);
+            long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
+            queue.broker().sawMessageAt(position);
+            Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
+            if (reference == null) {
+                messages.add(decode(stored, at, position));
+                continue;
+            }
+            List<Integer> numbers = reference.numbersIn(queue.topic());
+            references.add(new Unresolved(messages.size(), reference, numbers));
+            messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
+            referenced += numbers.size();
+            referencedBytes += numbers.stream()
+                    .mapToLong(number -> reference.targets().get(number).bytes())
+                    .sum();
+            if (referenced >= max || referencedBytes >= MOST_REFERENCED_BYTES) {
+                break;
+            }
+        }
+        if (lag > 0
+                && first + messages.size() == response.max()
+                && queue.broker().takesMessages()) {
+            fillers.store(queue, lag);
+        }
+        List<Unresolved> unannounced =
+                references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
+        return resolve(unannounced, messages)
+                .thenApply(resolved -> new ReadResult(
+                        response,
+                        first,
+                        messages,
+                        unannounced.stream().map(Unresolved::index).toList()));
+    }
+
+    /** @param index of the reference among the entries that were read */
+    private record Unresolved(int index, Reference reference, List<Integer> numbers) {
+        long firstPosition(List<StoredMessage> entries) {
+            return entries.get(index).commitLogOffset() - (reference.targets().size() - 1);
+        }
+    }
+
+    /** Like {@link #resolve}, for the references that have only announced messages. Returns the others. */
+    private List<Unresolved> resolveAnnounced(
+            List<Unresolved> references, List<StoredMessage> entries, Map<Long, Message> announced) {
+        List<Unresolved> others = new ArrayList<>(0);
+        for (Unresolved each : references) {
+            long first = each.firstPosition(entries);
+            if (each.numbers.stream().allMatch(number -> announced.containsKey(first + number))) {
+                replace(each, entries, number -> announced.get(first + number));
+            } else {
+                others.add(each);
+            }
+        }
+        return others;
+    }
+
+    /** Replaces the entries of references by entries with their messages. */
+    private CompletionStage<Void> resolve(List<Unresolved> references, List<StoredMessage> entries) {
+        List<Unresolved> unknown = new ArrayList<>(0);
+        List<Reference.Target> targets = new ArrayList<>(0);
+        for (Unresolved each : references) {
+            List<Message> known = bursts.find(each.reference.id(), queue.broker());
+            if (known != null && known.size() == each.reference.targets().size()) {
+                replace(each, entries, known::get);
+            } else {
+                unknown.add(each);
+                each.numbers.forEach(
+                        number -> targets.add(each.reference.targets().get(number)));
+            }
+        }
+        if (unknown.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return new ReferencedMessages(calls, queue.broker()).read(targets).thenAccept(read -> {
+            for (Unresolved each : unknown) {
+                replace(each, entries, number -> {
+                    MessageExt stored = ReferencedMessages.messageOf(each.reference, number, read);
+                    return stored == null ? null : MessageCodec.decode(stored);
+                });
+            }
+        });
+    }
+
+    private void replace(Unresolved unresolved, List<StoredMessage> entries, IntFunction<@Nullable Message> messages) {
+        StoredMessage entry = entries.get(unresolved.index);
+        long firstPosition = unresolved.firstPosition(entries);
+        List<StoredMessage> parts = new ArrayList<>(unresolved.numbers.size());
+        for (int number : unresolved.numbers) {
+            Message message = messages.apply(number);
+            if (message == null) {
+                meters.expired.increment();
+            } else {
+                parts.add(StoredMessage.part(message, number, firstPosition + number, entry.storedAtMillis()));
+            }
+        }
+        entries.set(
+                unresolved.index,
+                StoredMessage.ofParts(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis(), parts));
+    }
+
+    /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
+    private long lagAfter(MessageExt stored, long offset, long before) {
+        if (OffsetFillers.isFiller(stored)) {
+            return 0;
+        }
+        long assigned = MessageCodec.offsetIn(stored, queue.topic());
+        if (assigned < 0) {
+            return before;
+        }
+        if (CopyTopics.contain(stored.getTopic())) {
+            return assigned == offset ? before : before + 1;
+        }
+        long lag = Math.max(0, offset - assigned);
+        if (lag < before) {
+            meters.displaced.add(before - lag);
+            LOG.warn(
+                    "queue={} offset={} dead letters took the offsets of {} messages: RocketMQ lost them, unless they were fillers",
+                    queue,
+                    offset,
+                    before - lag);
+        }
+        return lag;
+    }
+
+    /** Entries that are no MQTT message keep their offset, so that cursors move past them. */
+    private StoredMessage decode(MessageExt stored, long offset, long position) {
+        boolean isCopy = CopyTopics.contain(stored.getTopic());
+        if (isCopy || OffsetFillers.isFiller(stored)) {
+            meters.copiesSkipped.add(isCopy ? 1 : 0);
+            return StoredMessage.undeliverable(offset, position, stored.getStoreTimestamp());
+        }
+        Message message = MessageCodec.decode(stored);
+        if (message == null) {
+            meters.undecodable.increment();
+            LOG.warn(
+                    "queue={} offset={} msgId={} is skipped: it cannot be decoded or has no valid MQTT topic",
+                    queue,
+                    offset,
+                    stored.getMsgId());
+            return StoredMessage.undeliverable(offset, position, stored.getStoreTimestamp());
+        }
+        int attempts = MessageCodec.attempts(stored, queue.topic());
+        return new StoredMessage(message, offset, position, stored.getStoreTimestamp(), attempts);
+    }
+
+    /** The offset of the first message at or after a log position; the end of the queue if there is none. */
+    CompletionStage<Found> locate(long position) {
+        meters.offsetSearches.increment();
+        return queue.broker().offsetSearches().run(() -> new QueueOffsetSearch(calls, queue, position).run());
+    }
+
+    /** Reads one message by its log position, which stays valid when the offsets of the queue change. */
+    CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
+        if (offset < 0) {
+            return readPart((int) (-1 - offset), position);
+        }
+        return calls.messageAt(queue.broker(), position)
+                .thenApply(found -> found.filter(
+                                stored -> MessageCodec.queueNames(stored).contains(queue.topic()))
+                        .map(stored -> decode(stored, offset, position))
+                        .filter(StoredMessage::isDeliverable));
+    }
+
+    private CompletionStage<Optional<StoredMessage>> readPart(int number, long position) {
+        return calls.messageAt(queue.broker(), position - number).thenCompose(found -> {
+            Reference reference = found.map(Reference::decode).orElse(null);
+            if (reference == null || !reference.numbersIn(queue.topic()).contains(number)) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            long last = position - number + reference.targets().size() - 1;
+            List<StoredMessage> entry = new ArrayList<>(List.of(
+                    StoredMessage.undeliverable(0, last, found.orElseThrow().getStoreTimestamp())));
+            return resolve(List.of(new Unresolved(0, reference, List.of(number))), entry)
+                    .thenApply(resolved -> entry.get(0).parts().stream().findFirst());
+        });
+    }
+
+    /** Offsets are valid within one log generation of the broker. */
+    long logGeneration() {
+        return queue.broker().logGeneration();
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+
+/** Shared by all queue readers of a node. {@code refresh} asks a broker where its commit log ends. */
+record QueueReaderContext(
+        Scheduler scheduler,
+        long holdMillis,
+        QueueWindow.Memory memory,
+        LmqMeters meters,
+        Function<Broker, CompletionStage<?>> refresh,
+        OtherQueues otherQueues) {
+
+    /** Learns of a message that the reader of another queue has found before it was announced. */
+    @FunctionalInterface
+    interface OtherQueues {
+        void expect(QueueName queue, Broker broker, long position);
+    }
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest messages of a light queue at a broker, and behind them those that were announced and not read yet. The
+ * {@link SharedQueueReader} changes the former, {@link #announce} the latter. Any thread reads; writing is guarded by
+ * this.
+ */
+final class QueueWindow {
+
+    private static final int MAX_MESSAGES = 4_096;
+
+    private final Memory memory;
+    private volatile MessageWindow messages = MessageWindow.emptyAt(0);
+    private volatile @Nullable Start start; // null until the first offset is found
+    private final UnreadMessages unread = new UnreadMessages();
+    private long weight;
+    private boolean closed;
+
+    /** The log position after the last message that is before the window. */
+    private volatile long completeFrom;
+
+    /** Whether the reader has not yet reached the end of the queue since its start. */
+    private boolean catchingUp = true;
+
+    /** The log position after the last message that was read. */
+    private long readTo;
+
+    /** See {@link SharedQueue#unreadFrom}. Written after the messages. */
+    private volatile long unreadFrom;
+
+    private volatile long latestAtMostOnce = -1;
+
+    /** Where reading started, in this log generation. Messages from the log position on are at or after the offset. */
+    record Start(long offset, long position, long logGeneration) {}
+
+    QueueWindow(Memory memory) {
+        this.memory = memory;
+    }
+
+    MessageWindow messages() {
+        return messages;
+    }
+
+    /** Null until the first offset is found. Must be read before {@link #messages}. */
+    @Nullable
+    Start start() {
+        return start;
+    }
+
+    long unreadFrom() {
+        return unreadFrom;
+    }
+
+    long latestAtMostOnce() {
+        return latestAtMostOnce;
+    }
+
+    /** The reader is at the end of the queue. Returns false if it was there before. */
+    synchronized boolean caughtUp() {
+        boolean isFirstTime = catchingUp;
+        catchingUp = false;
+        updateUnread();
+        return isFirstTime;
+    }
+
+    synchronized boolean isCatchingUp() {
+        return catchingUp;
+    }
+
+    private void updateUnread() {
+        unreadFrom = catchingUp || unread.hasUnavailable() ? readTo : Long.MAX_VALUE;
+    }
+
+    private void note(Message message, long position) {
+        if (message.qos() == Qos.AT_MOST_ONCE && position > latestAtMostOnce) {
+            latestAtMostOnce = position;
+        }
+    }
+
+    long end() {
+        return messages.end();
+    }
+
+    /**
+     * The offset of the first message at or after a log position, or the {@link #end}. Empty if it may be before the
+     * window.
+     */
+    OptionalLong find(long position) {
+        MessageWindow now = messages;
+        long offset = now.firstFrom(position);
+        // The field is read last: messages leave the window after it has changed.
+        return offset > now.first() || position >= completeFrom ? OptionalLong.of(offset) : OptionalLong.empty();
+    }
+
+    /** Whether the queue has no message at or after a log position. False if that is not known. */
+    boolean hasNothingFrom(long position) {
+        OptionalLong found = find(position);
+        return found.isPresent()
+                && found.getAsLong() == end()
+                && messages.early().size() == 0;
+    }
+
+    boolean hasReadMessages() {
+        Start now = start;
+        return now != null && end() > now.offset();
+    }
+
+    /**
+     * A message was announced. Returns whether subscribers can get it now, before it is read.
+     *
+     * @param content null if it must be read
+     */
+    synchronized boolean announce(long position, @Nullable Content content) {
+        if (content != null) {
+            note(content.message(), position);
+        }
+        if (closed || !unread.announce(position, content, memory.windowLimit())) {
+            updateUnread();
+            return false;
+        }
+        replace(messages);
+        return true;
+    }
+
+    /** See {@link UnreadMessages#contents}. */
+    synchronized Map<Long, Message> announced() {
+        return unread.contents();
+    }
+
+    /** Forgets the announced messages: they do not appear in the queue. */
+    synchronized void forgetAnnounced() {
+        unread.clear();
+        replace(messages);
+    }
+
+    /** Begins a new generation of the window, unless this is the first start. */
+    synchronized void startAt(Start next) {
+        if (start != null) {
+            unread.clear(); // the broker may have lost them
+        }
+        completeFrom = next.position();
+        replace(MessageWindow.emptyAt(next.offset(), start == null ? 0 : messages.generation() + 1));
+        start = next; // last, so that a thread that reads the start first never finds an older window
+    }
+
+    synchronized void append(List<StoredMessage> added) {
+        for (StoredMessage entry : added) {
+            if (entry.isDeliverable()) {
+                note(entry.message(), entry.commitLogOffset());
+            }
+            entry.parts().forEach(part -> note(part.message(), part.commitLogOffset()));
+        }
+        readTo = added.get(added.size() - 1).commitLogOffset() + 1;
+        unread.readTo(readTo - 1);
+        MessageWindow next = messages.append(added, MAX_MESSAGES, memory.windowLimit());
+        removeUntil(next.first());
+        replace(next);
+    }
+
+    /** Continues at a later offset: the messages before it have expired at the broker. */
+    synchronized void skipTo(long offset) {
+        removeUntil(messages.end());
+        replace(MessageWindow.emptyAt(offset, messages.generation()));
+    }
+
+    synchronized void clear() {
+        skipTo(end());
+    }
+
+    synchronized void close() {
+        closed = true;
+        unread.clear();
+        clear();
+    }
+
+    private void removeUntil(long offset) {
+        if (offset > messages.first()) {
+            completeFrom = messages.get(offset - 1).commitLogOffset() + 1;
+        }
+    }
+
+    private void replace(MessageWindow next) {
+        long weightBefore = weight;
+        weight = next.weight() + unread.weight();
+        memory.add(weight - weightBefore);
+        messages = next.withEarly(unread.early());
+        updateUnread();
+    }
+
+    /** Counts the memory of all message windows of a node and limits the size of one window. Any thread. */
+    static final class Memory {
+
+        /** Bytes of one window while the node has memory left. */
+        private static final long LARGE_WINDOW = 4 << 20;
+
+        /** Bytes of one window when the node's limit is reached. */
+        private static final long SMALL_WINDOW = 64 << 10;
+
+        private final long limit;
+        private final AtomicLong used = new AtomicLong();
+
+        Memory(long limit) {
+            this.limit = limit;
+        }
+
+        void add(long bytes) {
+            used.addAndGet(bytes);
+        }
+
+        long windowLimit() {
+            return used.get() < limit ? LARGE_WINDOW : SMALL_WINDOW;
+        }
+
+        long used() {
+            return used.get();
+        }
+    }
+}

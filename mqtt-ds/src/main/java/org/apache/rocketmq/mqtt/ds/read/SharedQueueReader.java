@@ -1,0 +1,466 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.read.QueueReader.ReadResult;
+import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads one light queue at one broker for all its subscribers on this node, from an arrival until a held pull returns
+ * nothing. One thread at a time owns the state: the one that started the reader, or that ended the current pull in the
+ * {@link PullMonitor}.
+ */
+final class SharedQueueReader implements SharedQueue {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedQueueReader.class);
+    private static final int MAX_MESSAGES_PER_PULL = 256;
+    private static final int MAX_EMPTY_PULLS = 12;
+
+    /** Between pulls, while subscribers get the messages from memory. */
+    private static final long MEMORY_PAUSE_MILLIS = 250;
+
+    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+
+    private final SubscribedQueue queue;
+    private final QueueReader reader;
+    private final QueueReaderContext context;
+    private final long earliest;
+    private final PullMonitor monitor = new PullMonitor();
+    private final QueueWindow window;
+    private final CatchUpReader catchUp;
+    private volatile boolean closed;
+    private volatile boolean hadArrival; // since the last sweep
+    private volatile boolean checking; // pulls are not held: the queue may well be empty
+
+    // Owned by the reading thread:
+    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int emptyPulls;
+
+    /** @param earliest log position; no subscriber needs earlier messages */
+    SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
+        this.queue = queue;
+        this.reader = reader;
+        this.earliest = earliest;
+        this.context = context;
+        this.window = new QueueWindow(context.memory());
+        this.catchUp = new CatchUpReader(reader, context.meters(), this::onCommitLogLoss);
+    }
+
+    @Override
+    public QueueName name() {
+        return queue.name();
+    }
+
+    @Override
+    public String broker() {
+        return reader.queue().broker().name();
+    }
+
+    @Override
+    public MessageWindow window() {
+        return window.messages();
+    }
+
+    @Override
+    public long unreadFrom() {
+        return window.unreadFrom();
+    }
+
+    @Override
+    public long latestAtMostOnce() {
+        return window.latestAtMostOnce();
+    }
+
+    /** Whether the queue has or may have messages from a log position on. */
+    boolean mayHaveMessagesFrom(long position) {
+        return window.unreadFrom() != Long.MAX_VALUE || !window.hasNothingFrom(position);
+    }
+
+    /** The queue has a message at a log position, which may not be announced yet. */
+    void expect(long position) {
+        if (position >= earliest && position > monitor.readTo()) {
+            readIfIdle(position, !window.announce(position, null));
+        }
+    }
+
+    /** For a new subscriber: the messages that it needs may be there already. */
+    void signalIfStarted(SubscribedQueue.Subscriber subscriber) {
+        if (window.start() != null && !window.hasNothingFrom(subscriber.from.at(broker()))) {
+            subscriber.signal(this);
+        }
+    }
+
+    /** False if the reader is closed. For the parameters see {@link ArrivalListener}. */
+    boolean onArrival(long position, @Nullable Content content) {
+        hadArrival = true;
+        if (position < earliest) {
+            readIfIdle(ArrivalListener.UNKNOWN, true); // the reader may start behind the message
+        } else {
+            boolean isAvailable = window.announce(position, content);
+            if (isAvailable) {
+                queue.signal(this);
+            } else {
+                queue.signalChange();
+            }
+            readIfIdle(position, !isAvailable || window.messages().early().size() >= MAX_MESSAGES_PER_PULL);
+        }
+        return !closed; // read last: SubscribedQueue.remove closes the reader before it asks for the latest arrival
+    }
+
+    /** Log position of the latest message that was read or announced; {@link ArrivalListener#UNKNOWN} if none. */
+    long latestArrival() {
+        return monitor.latest();
+    }
+
+    private void readIfIdle(long arrival, boolean urgent) {
+        switch (monitor.arrived(arrival, urgent, System.nanoTime())) {
+            case PULL -> step();
+            case PAUSE -> stepAfterPause();
+            case NOTHING -> planOverdueCheck();
+        }
+    }
+
+    private void stepAfterPause() {
+        context.scheduler().after(MEMORY_PAUSE_MILLIS, () -> {
+            if (monitor.endPause(System.nanoTime())) {
+                step();
+            }
+        });
+    }
+
+    /** The broker lost part of its commit log: offsets have changed, and the current pull is worthless. */
+    void onCommitLogLoss() {
+        if (monitor.cancel()) {
+            step();
+        } else {
+            onArrival(ArrivalListener.UNKNOWN, null); // the next step sees the new log generation
+        }
+    }
+
+    /** Reads messages that were not announced. A pull that was sent before is followed by another. */
+    void check() {
+        checkFrom(null);
+    }
+
+    /** @param found where the messages start; null if that is not known */
+    void checkFrom(@Nullable Start found) {
+        if (monitor.startIfIdle()) {
+            checking = true;
+            if (found != null && window.start() == null) {
+                begin(found);
+            }
+            step();
+        } else {
+            readIfIdle(ArrivalListener.UNKNOWN, true);
+        }
+    }
+
+    /** Whether an arrival was announced since the last call. */
+    boolean takeHadArrival() {
+        boolean had = hadArrival;
+        hadArrival = false;
+        return had;
+    }
+
+    boolean isBehind(long end) {
+        return window.start() != null && window.end() < end;
+    }
+
+    boolean hasReadMessages() {
+        return window.hasReadMessages();
+    }
+
+    private void planOverdueCheck() {
+        long inMillis = monitor.planCheck(System.nanoTime());
+        if (inMillis >= 0) {
+            context.scheduler().after(inMillis, this::replaceOverduePull);
+        }
+    }
+
+    private void replaceOverduePull() {
+        if (closed) {
+            return;
+        }
+        if (monitor.replaceOverdue(System.nanoTime())) {
+            context.meters().pullsReplaced.increment();
+            LOG.debug("queue={} broker={} offset={} replaces an overdue pull", name(), broker(), window.end());
+            pull();
+        } else {
+            planOverdueCheck();
+        }
+    }
+
+    private void step() {
+        if (closed) {
+            window.close(); // a closed reader never starts again
+        } else if (isStartValid()) {
+            pull();
+        } else {
+            findStart();
+        }
+    }
+
+    /** Whether offsets still have the meaning that they had when reading started. */
+    private boolean isStartValid() {
+        Start start = window.start();
+        return start != null && start.logGeneration() == reader.logGeneration();
+    }
+
+    /** Finds the first offset to read; after a commit-log loss, the one behind the last message read. */
+    private void findStart() {
+        long generation = reader.logGeneration();
+        long position = Math.max(earliest, monitor.readTo() + 1);
+        reader.locate(position)
+                .thenAccept(found -> {
+                    if (reader.logGeneration() == generation) {
+                        startAt(found, generation);
+                    } else {
+                        step();
+                    }
+                })
+                .exceptionally(this::pauseAfter);
+    }
+
+    private void begin(Start start) {
+        boolean isFirst = window.start() == null;
+        window.startAt(start);
+        if (isFirst) {
+            queue.signalOlder(this, start.position());
+        } else {
+            queue.signal(this);
+        }
+    }
+
+    private void startAt(Found found, long generation) {
+        begin(new Start(found.offset(), found.from(), generation));
+        if (found.isAtEnd()) {
+            caughtUp();
+        }
+        if (checking && found.isAtEnd()) {
+            stopOrContinue();
+        } else {
+            pull();
+        }
+    }
+
+    private void caughtUp() {
+        if (window.caughtUp()) {
+            queue.signalNothingNew();
+        }
+    }
+
+    private void pull() {
+        context.meters().pulls.increment();
+        PullMonitor.Pull mine = monitor.begin();
+        planOverdueCheck();
+        long holdMillis = checking ? 0 : context.holdMillis();
+        long offset = window.end();
+        reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis).whenComplete((response, fault) -> {
+            if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
+                CompletionStage<PullResponse> pulled = fault == null
+                        ? CompletableFuture.completedStage(response)
+                        : CompletableFuture.failedStage(fault);
+                pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL, window::announced))
+                        .whenComplete(this::onPullDone);
+            }
+        });
+    }
+
+    private void onPullDone(@Nullable ReadResult result, @Nullable Throwable fault) {
+        try {
+            if (result != null) {
+                handle(result);
+            } else {
+                pauseAfter(fault == null ? new IllegalStateException("a pull returned nothing") : fault);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("queue={} broker={} reading failed", name(), broker(), e);
+            pauseAfter(e);
+        }
+    }
+
+    private void handle(ReadResult result) {
+        if (!isStartValid()) {
+            step();
+            return;
+        }
+        PullResponse response = result.response();
+        if (response.outcome() != PullResponse.Outcome.NOTHING_MATCHED) {
+            pauseMillis = FIRST_PAUSE_MILLIS;
+        }
+        if (response.outcome() != PullResponse.Outcome.NOTHING_NEW) {
+            emptyPulls = 0;
+        }
+        switch (response.outcome()) {
+            case FOUND -> onMessages(result);
+            case OFFSET_MOVED -> onOffsetMoved(response.next());
+            case NOTHING_MATCHED -> {
+                if (response.next() > window.end()) {
+                    onOffsetMoved(response.next());
+                } else {
+                    pauseAfter(
+                            new GatewayException(Category.RETRY, "the broker returned no messages and no next offset"));
+                }
+            }
+            case NOTHING_NEW -> {
+                caughtUp();
+                stopOrContinue();
+            }
+        }
+    }
+
+    private void onMessages(ReadResult result) {
+        List<StoredMessage> messages = result.messages();
+        if (messages.isEmpty()) {
+            throw new IllegalStateException("a pull response with outcome FOUND has no messages");
+        }
+        tellOtherQueues(result);
+        long waited = monitor.readTo(messages.get(messages.size() - 1).commitLogOffset(), System.nanoTime());
+        if (waited >= 0) {
+            context.meters().arrivalToRead.recordNanos(waited);
+        }
+        context.meters().pullsWithMessages.increment();
+        context.meters().messages.add(messages.size());
+        if (result.first() > window.end()) {
+            window.skipTo(result.first());
+        }
+        window.append(messages);
+        if (result.isAtEnd()) {
+            window.caughtUp();
+        }
+        queue.signal(this);
+        checking = false;
+        if (!closed && !window.isCatchingUp() && monitor.pause()) {
+            stepAfterPause();
+        } else {
+            step();
+        }
+    }
+
+    /**
+     * A pull can be faster than the announcement. A session must not get later messages of this queue before it knows that
+     * its other queues have this entry, too.
+     */
+    private void tellOtherQueues(ReadResult result) {
+        long announced = monitor.latest();
+        Map<String, Long> latest = new HashMap<>();
+        for (int i = 0; i < result.messages().size(); i++) {
+            StoredMessage entry = result.messages().get(i);
+            if (result.unannounced().contains(i) || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
+                MessageCodec.indexedQueues(result.response().messages().get(i))
+                        .forEach(name -> latest.put(name, entry.commitLogOffset()));
+            }
+        }
+        latest.remove(name().value());
+        latest.forEach((name, position) -> {
+            QueueName other = MessageCodec.queueName(name);
+            if (other != null) {
+                context.otherQueues().expect(other, reader.queue().broker(), position);
+            }
+        });
+    }
+
+    /** The messages at the offset have expired, or the queue now ends before it because the broker lost messages. */
+    private void onOffsetMoved(long next) {
+        LOG.warn("queue={} broker={} offset={} is gone, the next is {}", name(), broker(), window.end(), next);
+        context.meters().offsetResets.increment();
+        if (next >= window.end()) {
+            window.skipTo(next);
+            window.caughtUp(); // the next pull may be held
+            queue.signal(this);
+            step();
+        } else {
+            // The refresh makes the new log generation known, so that the search starts behind all messages read.
+            context.refresh()
+                    .apply(reader.queue().broker())
+                    .thenAccept(refreshed -> findStart())
+                    .exceptionally(this::pauseAfter);
+        }
+    }
+
+    private void stopOrContinue() {
+        checking = false;
+        if (!closed && monitor.isAnyUnread()) {
+            if (emptyPulls < MAX_EMPTY_PULLS) {
+                emptyPulls++; // the broker has the message but has not indexed it yet
+                step();
+                return;
+            }
+            context.meters().arrivalsNotFound.increment();
+            LOG.warn(
+                    "queue={} broker={} offset={} an announced message does not appear",
+                    name(),
+                    broker(),
+                    window.end());
+            window.forgetAnnounced();
+            queue.signalNothingNew();
+        }
+        emptyPulls = 0;
+        monitor.clear();
+        window.clear(); // subscribers that did not read within one held pull fetch on their own
+        if (closed || !monitor.stop()) {
+            step();
+        }
+    }
+
+    /** @return null, as {@link CompletableFuture#exceptionally} needs a value */
+    private @Nullable Void pauseAfter(Throwable fault) {
+        context.meters().pullFailures.increment();
+        LOG.debug(
+                "queue={} broker={} pull failed, retry in {} ms: {}", name(), broker(), pauseMillis, fault.toString());
+        context.scheduler().after(pauseMillis, this::step);
+        pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+        return null;
+    }
+
+    @Override
+    public CompletionStage<Long> locate(long position) {
+        long from = position > 0 ? position : defaultStart();
+        Start start = window.start();
+        if (start != null && start.logGeneration() == reader.logGeneration()) {
+            OptionalLong found = window.find(from);
+            if (found.isPresent()) {
+                return CompletableFuture.completedStage(found.getAsLong());
+            }
+        }
+        return catchUp.locate(start, from);
+    }
+
+    /** The log position at which subscribers start that have none at this broker. */
+    long defaultStart() {
+        return queue.defaultStart(reader.queue().broker(), earliest);
+    }
+
+    @Override
+    public CompletionStage<Slice> fetch(long offset, int max) {
+        return catchUp.fetch(window.start(), offset, max);
+    }
+
+    /** Stops reading. The current pull is ignored when it returns. */
+    void close() {
+        closed = true;
+        if (monitor.startIfIdle()) {
+            step();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a subscription start with a message that this gateway stores while it asks the brokers for the ends of their logs.
+ * Such a message was published about when the SUBSCRIBE arrived, often just after it, and may reach the broker before the
+ * question. Keeps one entry for each queue with such a subscription. Thread-safe.
+ */
+final class StartingSubscriptions {
+
+    private static final long LONGEST_WAIT_MILLIS = 200;
+
+    private final Map<QueueName, NextMessage> waiting = new ConcurrentHashMap<>();
+
+    private final BiConsumer<Long, Runnable> after;
+
+    /** @param after runs a task after some milliseconds */
+    StartingSubscriptions(BiConsumer<Long, Runnable> after) {
+        this.after = after;
+    }
+
+    private record Stored(String broker, long position) {}
+
+    private static final class NextMessage {
+        /** Changed only while the map computes its entry. */
+        int subscriptions;
+
+        volatile @Nullable Stored stored;
+
+        /** The first send to the queue that began during the wait. */
+        volatile @Nullable CompletionStage<?> send;
+
+        /** The broker may answer the question before a send that it has stored earlier. */
+        CompletionStage<?> sendAnswered(BiConsumer<Long, Runnable> after) {
+            CompletableFuture<Boolean> answered = new CompletableFuture<>();
+            CompletionStage<?> begun = send;
+            if (begun == null || stored != null) {
+                return CompletableFuture.completedStage(true);
+            }
+            CompletionStage<?> unused = begun.whenComplete((done, fault) -> answered.complete(true));
+            after.accept(LONGEST_WAIT_MILLIS, () -> answered.complete(false));
+            return answered;
+        }
+    }
+
+    /**
+     * @param known ends of the logs before this call: a message before them is one that was stored earlier and sent again
+     * @param askEnds asks the brokers
+     */
+    CompletionStage<StartPoint> startPoint(
+            QueueName queue, StartPoint known, Supplier<CompletionStage<StartPoint>> askEnds) {
+        NextMessage next = waiting.compute(queue, (name, present) -> {
+            NextMessage entry = present == null ? new NextMessage() : present;
+            entry.subscriptions++;
+            return entry;
+        });
+        return CompletableFuture.completedStage(queue)
+                .thenCompose(begun -> askEnds.get())
+                .thenCompose(ends -> next.sendAnswered(after).thenApply(answered -> ends))
+                .whenComplete((ends, fault) -> waiting.computeIfPresent(
+                        queue, (name, entry) -> entry == next && --entry.subscriptions == 0 ? null : entry))
+                .thenApply(ends -> {
+                    Stored first = next.stored;
+                    if (first == null) {
+                        return ends;
+                    }
+                    boolean isMissed = known.marks().containsKey(first.broker)
+                            && first.position >= known.at(first.broker)
+                            && first.position < ends.at(first.broker);
+                    return isMissed ? ends.with(first.broker, first.position) : ends;
+                });
+    }
+
+    /** This gateway has begun to store a message. */
+    void onSend(Collection<QueueName> queues, CompletionStage<?> send) {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        for (QueueName queue : queues) {
+            NextMessage next = waiting.get(queue);
+            if (next != null && next.send == null) {
+                next.send = send;
+            }
+        }
+    }
+
+    /** This gateway has stored a message. */
+    void onStored(QueueName queue, String broker, long position) {
+        NextMessage next = waiting.isEmpty() ? null : waiting.remove(queue);
+        if (next != null) {
+            next.stored = new Stored(broker, position);
+        }
+    }
+}

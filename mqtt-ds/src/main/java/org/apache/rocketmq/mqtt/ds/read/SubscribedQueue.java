@@ -1,0 +1,260 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
+import org.jspecify.annotations.Nullable;
+
+/** The subscribers of a light queue on this node, and its shared reader at each broker with messages. Thread-safe. */
+final class SubscribedQueue {
+
+    private final QueueName name;
+    private final ReaderFactory factory;
+    private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet(1);
+    private volatile Map<Broker, SharedQueueReader> readers = Map.of();
+    /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
+    private volatile List<String> searchedAt = List.of();
+
+    private boolean closed; // guarded by this
+
+    @FunctionalInterface
+    interface ReaderFactory {
+        /** @param start earliest log position that a subscriber needs */
+        SharedQueueReader create(SubscribedQueue queue, Broker broker, long start);
+    }
+
+    SubscribedQueue(QueueName name, ReaderFactory factory) {
+        this.name = name;
+        this.factory = factory;
+    }
+
+    QueueName name() {
+        return name;
+    }
+
+    /** @return false if the queue is closed; the caller must then create another one */
+    synchronized boolean add(Subscriber subscriber) {
+        if (!closed) {
+            subscribers.add(subscriber);
+            readers.values().forEach(reader -> reader.signalIfStarted(subscriber));
+        }
+        return !closed;
+    }
+
+    /**
+     * Removes a subscriber. The last one closes the queue; {@code arrivals} then gets the latest ones, for a subscriber
+     * that has its start point already. Returns whether the queue is closed now.
+     */
+    synchronized boolean remove(Subscriber subscriber, EarlyArrivals arrivals) {
+        if (!subscribers.remove(subscriber) || !subscribers.isEmpty()) {
+            return false;
+        }
+        closed = true;
+        readers.forEach((broker, reader) -> {
+            reader.close();
+            arrivals.add(name, broker, reader.latestArrival());
+        });
+        readers = Map.of();
+        return true;
+    }
+
+    /** False if there is no subscriber, so that nothing reads the message. Parameters: see {@link ArrivalListener}. */
+    boolean onArrival(Broker broker, long position, @Nullable Content content) {
+        SharedQueueReader reader = readerAt(broker, position);
+        return reader != null && reader.onArrival(position, content);
+    }
+
+    /** The reader of another queue has found a message that is in this queue, too. It may be an old one. */
+    void expect(Broker broker, long position) {
+        SharedQueueReader reader = readers.get(broker);
+        if (reader == null && position >= earliestStart(broker, position)) {
+            reader = openReader(broker, position);
+        }
+        if (reader != null) {
+            reader.expect(position);
+            signalChange();
+        }
+    }
+
+    /** See {@link LightQueues.Interest#expectsMessages}. */
+    boolean expectsMessages(Subscriber subscriber, String broker) {
+        if (searchedAt.contains(broker)) { // read first: a search that finds messages opens the reader before it ends
+            return true;
+        }
+        Map<Broker, SharedQueueReader> now = readers;
+        if (!now.isEmpty()) {
+            for (SharedQueueReader reader : now.values()) {
+                if (reader.broker().equals(broker)) {
+                    return reader.mayHaveMessagesFrom(subscriber.from.at(broker));
+                }
+            }
+        }
+        return false;
+    }
+
+    private synchronized void setSearched(Broker broker, boolean isRunning) {
+        List<String> changed = new ArrayList<>(searchedAt);
+        if (isRunning) {
+            changed.add(broker.name());
+        } else {
+            changed.remove(broker.name());
+        }
+        searchedAt = List.copyOf(changed);
+    }
+
+    /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
+    void check(Broker broker) {
+        checkFrom(broker, null);
+    }
+
+    /** @param found where the messages start; null if that is not known */
+    private void checkFrom(Broker broker, @Nullable Start found) {
+        SharedQueueReader reader = broker.isKnown() ? readerAt(broker, ArrivalListener.UNKNOWN) : null;
+        if (reader != null) {
+            signalChange();
+            reader.checkFrom(found);
+        }
+    }
+
+    /**
+     * Reads what a resumed subscriber missed. Most queues of a returning fleet have no such messages, and then get no
+     * reader before the next sweep. An existing reader gets them when they are announced.
+     */
+    void readMissed(Broker broker, QueueReader reader) {
+        if (!broker.isKnown() || readers.containsKey(broker)) {
+            return;
+        }
+        if (subscribers.size() > 1) {
+            check(broker); // they share the reader, so that only the first of them starts a search
+            return;
+        }
+        long generation = reader.logGeneration();
+        setSearched(broker, true);
+        signalChange();
+        CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
+                .whenComplete((found, fault) -> {
+                    if (fault != null || reader.logGeneration() != generation) {
+                        check(broker); // the reader repeats the search
+                    } else if (!found.isAtEnd()) {
+                        checkFrom(broker, new Start(found.offset(), found.from(), generation));
+                    }
+                    setSearched(broker, false);
+                    signalNothingNew();
+                });
+    }
+
+    private @Nullable SharedQueueReader readerAt(Broker broker, long arrival) {
+        SharedQueueReader reader = readers.get(broker);
+        return reader == null ? openReader(broker, arrival) : reader;
+    }
+
+    private synchronized @Nullable SharedQueueReader openReader(Broker broker, long arrival) {
+        if (!subscribers.isEmpty() && !readers.containsKey(broker)) {
+            Map<Broker, SharedQueueReader> all = new HashMap<>(readers);
+            all.put(broker, factory.create(this, broker, earliestStart(broker, arrival)));
+            readers = Map.copyOf(all);
+        }
+        return readers.get(broker);
+    }
+
+    private long earliestStart(Broker broker, long arrival) {
+        return subscribers.stream()
+                .mapToLong(subscriber -> startOf(subscriber, broker, arrival))
+                .min()
+                .orElse(0); // the last one has just left
+    }
+
+    /** If the broker became known after the start point: a resumed subscriber needs all messages, others new ones. */
+    private static long startOf(Subscriber subscriber, Broker broker, long arrival) {
+        Long start = subscriber.from.marks().get(broker.name());
+        if (start != null || subscriber.isResumed) {
+            return start == null ? 0 : start;
+        }
+        return broker.hasFirstMark() ? broker.firstMark() : Math.max(0, arrival);
+    }
+
+    /** The readers by broker; none where no message arrived. */
+    Map<Broker, SharedQueueReader> readers() {
+        return readers;
+    }
+
+    boolean hasResumedSubscriber() {
+        return subscribers.stream().anyMatch(subscriber -> subscriber.isResumed);
+    }
+
+    void signal(SharedQueue reader) {
+        subscribers.forEach(subscriber -> subscriber.signal(reader));
+    }
+
+    /** The queue expects a message that subscribers cannot get yet. */
+    void signalChange() {
+        subscribers.forEach(subscriber -> subscriber.listener.onChange());
+    }
+
+    /** Subscribers may wait to learn whether this queue has messages. */
+    void signalNothingNew() {
+        subscribers.forEach(subscriber -> subscriber.executor.execute(subscriber.listener::onNothingNew));
+    }
+
+    /** Signals subscribers that need messages from before the reader's start: they came while it was looked up. */
+    void signalOlder(SharedQueue reader, long start) {
+        for (Subscriber subscriber : subscribers) {
+            if (subscriber.from.at(reader.broker()) < start) {
+                subscriber.signal(reader);
+            }
+        }
+    }
+
+    /**
+     * Where subscribers start that have no position at the broker. A new subscriber skips what the broker had when this
+     * node first saw it; a resumed one does not, and then all such subscribers of the queue start at 0.
+     */
+    long defaultStart(Broker broker, long start) {
+        if (subscribers.stream().anyMatch(each -> each.isResumed && each.from.at(broker.name()) == 0)) {
+            return 0;
+        }
+        return broker.hasFirstMark() ? broker.firstMark() : start;
+    }
+
+    /** Notifies the listener of one subscription on its executor, once for all messages until it runs. Thread-safe. */
+    static final class Subscriber {
+
+        final StartPoint from;
+        final boolean isResumed;
+        private final QueueListener listener;
+        private final Executor executor;
+        private final Set<SharedQueue> pending = ConcurrentHashMap.newKeySet(2);
+
+        /** @param resumed whether messages stored before the subscriber came are new to it, too */
+        Subscriber(StartPoint from, boolean resumed, QueueListener listener, Executor executor) {
+            this.from = from;
+            this.isResumed = resumed;
+            this.listener = listener;
+            this.executor = executor;
+        }
+
+        void signal(SharedQueue queue) {
+            listener.onChange();
+            if (pending.add(queue)) {
+                executor.execute(() -> {
+                    pending.remove(queue); // first, so that messages that arrive during the call are signalled again
+                    listener.onNews(queue);
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
+import org.jspecify.annotations.Nullable;
+
+/** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
+public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener {
+
+    private final Cluster cluster;
+    private final Function<TopicFilter, CompletionStage<Void>> readBackendTopics;
+    private final QueueReaderContext context;
+    private final OffsetFillers fillers;
+    private final RecentBursts bursts;
+    private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
+    private final EarlyArrivals earlyArrivals = new EarlyArrivals();
+    private final StartingSubscriptions starting;
+    private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
+
+    /** @param readBackendTopics completes when matching messages of backend services are read from now on */
+    public SubscribedQueues(
+            ReadSettings settings,
+            Cluster cluster,
+            RecentBursts bursts,
+            Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
+            Scheduler scheduler,
+            Meters meters) {
+        this.cluster = cluster;
+        this.starting = new StartingSubscriptions(scheduler::after);
+        this.bursts = bursts;
+        this.readBackendTopics = readBackendTopics;
+        this.fillers =
+                new OffsetFillers(cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"));
+        QueueWindow.Memory memory = new QueueWindow.Memory(settings.windowMemory());
+        this.context = new QueueReaderContext(
+                scheduler,
+                settings.pullHold().toMillis(),
+                memory,
+                new LmqMeters(meters),
+                cluster.commitLogs()::refresh,
+                this::expect);
+        for (Source source : Source.values()) {
+            arrivals.put(
+                    source,
+                    meters.counter("mqtt_arrivals", "source", source.name().toLowerCase(Locale.ROOT)));
+        }
+        meters.gauge("mqtt_watched_queues", queues::size);
+        meters.gauge(
+                "mqtt_tails",
+                () -> queues.values().stream()
+                        .mapToInt(queue -> queue.readers().size())
+                        .sum());
+        meters.gauge("mqtt_window_bytes", memory::used);
+    }
+
+    @Override
+    public QueueName queueOf(TopicFilter filter) {
+        return LmqNames.of(filter);
+    }
+
+    @Override
+    public QueueName peerQueueOf(ClientId client) {
+        return LmqNames.ofDirectQueue(client);
+    }
+
+    @Override
+    public QueueName retryQueueOf(ClientId client) {
+        return LmqNames.ofRetryQueue(client);
+    }
+
+    @Override
+    public boolean canDeliver() {
+        return cluster.hasLightQueues();
+    }
+
+    @Override
+    public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
+        if (!canDeliver()) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.REFUSED, "no broker delivers to devices: " + cluster.findings()));
+        }
+        return starting.startPoint(
+                queueOf(filter),
+                recentPoint(),
+                () -> readBackendTopics
+                        .apply(filter)
+                        .thenCompose(done -> cluster.commitLogs().refreshMarks()));
+    }
+
+    @Override
+    public StartPoint recentPoint() {
+        return cluster.commitLogs().knownMarks();
+    }
+
+    @Override
+    public CompletionStage<StartPoint> currentPoint(long sinceNanos) {
+        return cluster.commitLogs().currentMarks(sinceNanos);
+    }
+
+    @Override
+    public StartPoint pointSince(long nanos) {
+        return cluster.commitLogs().marksSince(nanos);
+    }
+
+    @Override
+    public Interest watch(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+        SubscribedQueue.Subscriber subscriber = new SubscribedQueue.Subscriber(from, false, listener, executor);
+        return interest(join(queue, subscriber), subscriber);
+    }
+
+    @Override
+    public Interest resume(QueueName queue, StartPoint from, QueueListener listener, Executor executor) {
+        SubscribedQueue.Subscriber subscriber = new SubscribedQueue.Subscriber(from, true, listener, executor);
+        SubscribedQueue joined = join(queue, subscriber);
+        cluster.brokers().forEach(broker -> joined.readMissed(broker, reader(queue, broker)));
+        return interest(joined, subscriber);
+    }
+
+    @Override
+    public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry) {
+        Broker broker = cluster.broker(entry.broker());
+        if (broker == null) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.RETRY, "broker " + entry.broker() + " is unknown (expected: listed by a name server)"));
+        }
+        return reader(entry.queue(), broker).readAt(entry.offset(), entry.place());
+    }
+
+    private SubscribedQueue join(QueueName name, SubscribedQueue.Subscriber subscriber) {
+        SubscribedQueue queue = queues.computeIfAbsent(name, this::newQueue);
+        while (!queue.add(subscriber)) { // its last subscriber has just left
+            queues.remove(name, queue);
+            queue = queues.computeIfAbsent(name, this::newQueue);
+        }
+        SubscribedQueue joined = queue;
+        earlyArrivals
+                .since(name, subscriber.from)
+                .forEach((broker, position) -> joined.onArrival(broker, position, null));
+        return joined;
+    }
+
+    private SubscribedQueue newQueue(QueueName name) {
+        return new SubscribedQueue(
+                name, (queue, broker, start) -> new SharedQueueReader(queue, reader(name, broker), start, context));
+    }
+
+    private Interest interest(SubscribedQueue joined, SubscribedQueue.Subscriber subscriber) {
+        return new Interest() {
+            @Override
+            public boolean expectsMessages(String broker) {
+                return joined.expectsMessages(subscriber, broker);
+            }
+
+            @Override
+            public void close() {
+                if (joined.remove(subscriber, earlyArrivals)) {
+                    queues.remove(joined.name(), joined);
+                }
+            }
+        };
+    }
+
+    private void expect(QueueName name, Broker broker, long position) {
+        SubscribedQueue queue = queues.get(name);
+        if (queue != null) {
+            queue.expect(broker, position);
+        }
+    }
+
+    @Override
+    public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
+        starting.onSend(names, done);
+    }
+
+    @Override
+    public void onArrival(QueueName name, Broker broker, long position, @Nullable Content content, Source source) {
+        Objects.requireNonNull(arrivals.get(source)).increment();
+        if (source == Source.OWN && position != UNKNOWN) {
+            starting.onStored(name, broker.name(), position);
+        }
+        SubscribedQueue queue = queues.get(name);
+        if (queue == null || !queue.onArrival(broker, position, content)) {
+            earlyArrivals.add(name, broker, position);
+            queue = queues.get(name); // a subscriber that came meanwhile did not see this arrival
+            if (queue != null) {
+                queue.onArrival(broker, position, null);
+            }
+        }
+    }
+
+    Iterator<SubscribedQueue> all() {
+        return queues.values().iterator();
+    }
+
+    /** Subscribers that resumed while the broker was away have not read there yet, or only from a slave. */
+    @Override
+    public void onAvailable(Broker broker) {
+        queues.values().stream().filter(SubscribedQueue::hasResumedSubscriber).forEach(queue -> {
+            if (queue.readers().containsKey(broker)) {
+                queue.check(broker); // a slave may have lacked messages
+            } else {
+                queue.readMissed(broker, reader(queue.name(), broker));
+            }
+        });
+    }
+
+    /** The broker lost part of its commit log: new messages may have lower offsets than those already read. */
+    @Override
+    public void onLoss(Broker broker) {
+        for (SubscribedQueue queue : queues.values()) {
+            SharedQueueReader reader = queue.readers().get(broker);
+            if (reader != null) {
+                reader.onCommitLogLoss();
+            }
+        }
+    }
+
+    private QueueReader reader(QueueName queue, Broker broker) {
+        return new QueueReader(
+                cluster.calls(), QueueAddress.ofLightQueue(broker, queue.value()), context.meters(), fillers, bursts);
+    }
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a burst of one publisher in two steps: its messages in batches without light queues, then a {@link Reference}
+ * that adds them to the light queues in their order. If the broker does not take the reference, the queues get copies.
+ * Any thread.
+ */
+final class BurstWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BurstWriter.class);
+
+    private final Senders senders;
+    private final RecentBursts recent;
+    private final Meters.Counter references;
+    private final Meters.Counter copies;
+
+    /** A message that is in its parent topic, and not yet in its light queues. */
+    private record Unlisted(Publication publication, Stored stored) {
+
+        /** A search may have found the message that another gateway stored, with light queues or a reference of its own. */
+        boolean canBeReferenced() {
+            return stored.position() != ArrivalListener.UNKNOWN
+                    && (!stored.wasFound() || publication.original().outgoing().mayHaveCopy());
+        }
+    }
+
+    BurstWriter(Senders senders, RecentBursts recent, Meters meters) {
+        this.senders = senders;
+        this.recent = recent;
+        this.references = meters.counter("mqtt_store_references");
+        this.copies = meters.counter("mqtt_store_reference_copies");
+    }
+
+    /** Finishes all publications. Fails if the client will send one of them again. */
+    CompletionStage<Void> store(List<Publication> burst) {
+        String id = senders.settings().dispatchTopic() + '.' + MessageClientIDSetter.createUniqID();
+        List<CompletionStage<Stored>> originals = new ArrayList<>(burst.size());
+        senders.context().batches().sendTogether(() -> {
+            for (Publication each : burst) {
+                Outgoing original = each.original().outgoing();
+                if (original.properties.remove(MessageProperties.DISPATCH_LIST) != null) {
+                    original.properties.put(MessageProperties.REFERENCE, id);
+                }
+                originals.add(senders.submit(each.original().sender(), original));
+            }
+        });
+        return Stages.all(originals.stream()
+                        .map(each -> each.<Void>handle((stored, fault) -> null))
+                        .toList())
+                .thenCompose(answered -> addToQueues(id, burst));
+    }
+
+    private CompletionStage<Void> addToQueues(String id, List<Publication> burst) {
+        List<Unlisted> unlisted = new ArrayList<>(burst.size());
+        Throwable firstFault = null;
+        for (Publication each : burst) {
+            CompletableFuture<Stored> original = each.original().outgoing().stored;
+            Throwable fault = original.handle((stored, failure) -> failure).join();
+            if (fault != null || !each.hasSubscribers()) {
+                firstFault = firstFault == null && each.comesAgainAfter(fault) ? fault : firstFault;
+                each.finish(fault);
+            } else if (firstFault != null && !each.isAtMostOnce()) {
+                each.finish(firstFault); // it must not overtake the one that the client sends again
+            } else {
+                unlisted.add(new Unlisted(each, original.join()));
+            }
+        }
+        return addFrom(0, unlisted, id, new HashSet<>()).handle((done, fault) -> {
+            unlisted.forEach(each -> each.publication().finish(fault));
+            for (Publication each : burst) {
+                Throwable failure = each.done().handle((stored, cause) -> cause).join();
+                if (each.comesAgainAfter(failure)) {
+                    throw GatewayException.of(failure);
+                }
+            }
+            return null;
+        });
+    }
+
+    /** @param served brokers that have a reference with this id */
+    private CompletionStage<Void> addFrom(int first, List<Unlisted> all, String id, Set<Broker> served) {
+        if (first == all.size()) {
+            return CompletableFuture.completedStage(null);
+        }
+        Unlisted next = all.get(first);
+        Broker broker = next.stored().broker();
+        if (next.publication().done().isDone()) {
+            return addFrom(first + 1, all, id, served);
+        }
+        if (!next.canBeReferenced() || !served.add(broker)) {
+            return addAlone(next).thenCompose(done -> addFrom(first + 1, all, id, served));
+        }
+        // A subscriber has no order across brokers, so the messages at other brokers need not come in between.
+        List<Unlisted> ofBroker = all.subList(first, all.size()).stream()
+                .filter(each -> each.stored().broker() == broker)
+                .takeWhile(Unlisted::canBeReferenced)
+                .toList();
+        return refer(id, broker, ofBroker).thenCompose(done -> addFrom(first, all, id, served));
+    }
+
+    /** Finishes the publications, except those that need a copy because the reference failed. */
+    private CompletionStage<Void> refer(String id, Broker broker, List<Unlisted> messages) {
+        List<Reference.Target> targets = new ArrayList<>(messages.size());
+        Map<String, Long> bits = new LinkedHashMap<>();
+        Set<QueueName> queues = new LinkedHashSet<>();
+        for (Unlisted each : messages) {
+            for (QueueName queue : each.publication().original().queues()) {
+                bits.merge(queue.value(), 1L << targets.size(), (one, other) -> one | other);
+                queues.add(queue);
+            }
+            targets.add(targetOf(each));
+        }
+        recent.add(
+                id,
+                broker,
+                messages.stream().map(each -> each.publication().message()).toList());
+        BooleanSupplier permit = () -> messages.stream()
+                .allMatch(
+                        each -> each.publication().original().outgoing().permit.getAsBoolean());
+        String key = Reference.keyOf(id);
+        Outgoing reference = senders.outgoing(new Reference(id, targets, bits).encode(), new Once(key, false, permit));
+        reference.bindTo(broker);
+        return senders.submit(new OrderedSender.Key(Reference.topicOf(id), new TopicName(key), null), reference)
+                .handle((stored, fault) -> {
+                    if (fault == null) {
+                        referred(reference, stored, messages);
+                    } else {
+                        LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
+                        notReferred(broker, reference, queues, messages);
+                    }
+                    return null;
+                });
+    }
+
+    private static Reference.Target targetOf(Unlisted message) {
+        Stored stored = message.stored();
+        QueueAddress queue = stored.queue();
+        return new Reference.Target(
+                message.publication().original().sender().parent(),
+                queue == null ? 0 : queue.queueId(),
+                stored.queueOffset(),
+                Broker.uncounted(stored.position()),
+                message.publication().message().weight());
+    }
+
+    private void referred(Outgoing reference, Stored stored, List<Unlisted> messages) {
+        references.increment();
+        long first = stored.position();
+        if (first != ArrivalListener.UNKNOWN) {
+            stored.broker().acknowledgedAt(first + messages.size() - 1);
+        }
+        for (int number = 0; number < messages.size(); number++) {
+            senders.announcePart(messages.get(number).publication(), number, reference, stored);
+        }
+        messages.forEach(each -> each.publication().finish(null));
+    }
+
+    /**
+     * Only messages of QoS 1 may get a copy while the reference may be stored, too. Those behind a message that the client
+     * sends again must not overtake it.
+     */
+    private void notReferred(Broker broker, Outgoing reference, Set<QueueName> queues, List<Unlisted> messages) {
+        if (reference.isUnanswered()) {
+            senders.announce(queues, broker, ArrivalListener.UNKNOWN, null);
+        }
+        GatewayException fault =
+                new GatewayException(Category.RETRY, broker + " has not added the message to its light queues");
+        boolean comesAgain = false;
+        for (Unlisted each : messages) {
+            Publication publication = each.publication();
+            Once once = publication.deduplication();
+            comesAgain |=
+                    once != null && (reference.isUnanswered() || !once.permit().getAsBoolean());
+            if (publication.isAtMostOnce() ? reference.isUnanswered() : comesAgain) {
+                publication.finish(fault);
+            }
+        }
+    }
+
+    private CompletionStage<Void> addAlone(Unlisted message) {
+        Publication publication = message.publication();
+        CompletionStage<Void> added = message.stored().wasFound()
+                ? addToQueuesIfMissing(publication, message.stored())
+                : copy(publication, false);
+        return added.handle((done, fault) -> {
+            publication.finish(fault);
+            if (publication.comesAgainAfter(fault)) {
+                throw GatewayException.of(fault);
+            }
+            return null;
+        });
+    }
+
+    private CompletionStage<Void> copy(Publication publication, boolean mayBeStored) {
+        copies.increment();
+        Once once = publication.deduplication();
+        Publication.Send copy = senders.prepareCopy(
+                publication.message(),
+                publication.original().queues(),
+                once == null ? null : new Once(once.key(), mayBeStored, once.permit()));
+        return senders.store(publication, copy).thenApply(stored -> null);
+    }
+
+    /**
+     * A message that a search has found may belong to a burst that ended between its two steps. Then its light queues get
+     * a copy.
+     */
+    CompletionStage<Void> addToQueuesIfMissing(Publication publication, Stored stored) {
+        if (!stored.wasFound() || publication.original().queues().isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        return senders.context()
+                .calls()
+                .messageAt(stored.broker(), stored.position())
+                .thenCompose(found -> {
+                    String id = found.map(Reference::idIn).orElse(null);
+                    return id == null
+                            ? CompletableFuture.completedStage(null)
+                            : isReferenced(id, stored)
+                                    .thenCompose(is ->
+                                            is ? CompletableFuture.completedStage(null) : copy(publication, true));
+                });
+    }
+
+    private CompletionStage<Boolean> isReferenced(String id, Stored message) {
+        SendContext context = senders.context();
+        Broker broker = message.broker();
+        String topic = Reference.topicOf(id);
+        String key = Reference.keyOf(id);
+        return context.topics()
+                .resolve(topic)
+                .thenCompose(queues ->
+                        context.duplicates().find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
+                        : context.calls().messageAt(broker, found.get().position()))
+                .thenApply(found -> found.map(Reference::decode)
+                        .filter(reference -> reference.numberOf(Broker.uncounted(message.position())) >= 0)
+                        .isPresent());
+    }
+}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+
+/** The names of light queues in one RocketMQ message. */
+final class DispatchLists {
+
+    /** All properties share 32,767 bytes, and every reader receives the names. */
+    private static final int MAX_BYTES = 12_000;
+
+    /** An offset takes up to 20 bytes for each queue. */
+    private static final int MAX_QUEUES = 400;
+
+    private DispatchLists() {}
+
+    /** Whether one message can name so many queues, whose names and separators have so many bytes. */
+    static boolean fit(int queues, int bytes) {
+        return queues <= MAX_QUEUES && bytes <= MAX_BYTES;
+    }
+
+    /** Splits the queues into as few lists as fit one message each; returns one empty list if there are no queues. */
+    static List<List<QueueName>> portions(Collection<QueueName> targets) {
+        List<List<QueueName>> portions = new ArrayList<>();
+        List<QueueName> current = new ArrayList<>();
+        int bytes = 0;
+        for (QueueName queue : targets) {
+            int length = queue.value().length() + 1;
+            if (!fit(current.size() + 1, bytes + length)) {
+                portions.add(current);
+                current = new ArrayList<>();
+                bytes = 0;
+            }
+            current.add(queue);
+            bytes += length;
+        }
+        portions.add(current);
+        return portions;
+    }
+
+    static String join(List<QueueName> queues) {
+        StringJoiner names = new StringJoiner(",");
+        queues.forEach(queue -> names.add(queue.value()));
+        return names.toString();
+    }
+
+    /** Names the queues: a repeated message may be split differently, and a copy for other queues is no duplicate. */
+    static String keyOfCopy(String key, List<QueueName> portion) {
+        return key + '\0' + join(portion); // hashed before it becomes a message property
+    }
+}

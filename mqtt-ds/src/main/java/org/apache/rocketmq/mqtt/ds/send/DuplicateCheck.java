@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a message is already stored, before it is sent again. Asks every broker that may have it in four
+ * steps: a request on the connection of the sends, so that the broker has read all earlier ones; its progress, until
+ * they are stored and indexed; the index of keys; and the end of the queue, if the index is missing or lost its latest
+ * entries in a crash. Any thread. One entry per broker.
+ */
+final class DuplicateCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DuplicateCheck.class);
+
+    /** Messages of a consume queue that are scanned, before its end or the broker's start. */
+    static final int MOST_SCANNED = 20_000;
+
+    /** Running checks above which no check starts before its message is the next to send. */
+    private static final int MOST_EARLY = 256;
+
+    private static final long PAUSE_MILLIS = 5;
+    private static final long TIMEOUT_NANOS = 3_000_000_000L;
+
+    private final BrokerCalls calls;
+    private final Function<Broker, CompletionStage<?>> refresh;
+    private final Scheduler scheduler;
+    private final KeyScanner scanner;
+    private final AtomicInteger running = new AtomicInteger();
+    private final Meters.Counter checks;
+    private final Meters.Counter found;
+    private final Map<Broker, KeyIndexState> indexes = new ConcurrentHashMap<>();
+
+    /** Whether a broker has kept an index of message keys since its start. */
+    private record KeyIndexState(long bootMillis, boolean kept) {}
+
+    /** @param refresh asks a broker for its progress; concurrent callers share one request */
+    DuplicateCheck(
+            BrokerCalls calls, Function<Broker, CompletionStage<?>> refresh, Scheduler scheduler, Meters meters) {
+        this.calls = calls;
+        this.refresh = refresh;
+        this.scheduler = scheduler;
+        this.scanner = new KeyScanner(calls::pullFromMaster);
+        this.checks = meters.counter("mqtt_store_searches");
+        this.found = meters.counter("mqtt_store_searches_found");
+    }
+
+    /** Whether another check may start early: each one delays the sends a little. */
+    boolean hasRoom() {
+        return running.get() < MOST_EARLY;
+    }
+
+    /** Empty if no broker has the message with this UNIQ_KEY; fails with RETRY if one that may have it is silent. */
+    CompletionStage<Optional<Stored>> find(
+            TopicQueues queues, Map<Broker, Optional<QueueAddress>> brokers, String topic, int hash, String key) {
+        checks.increment();
+        running.incrementAndGet();
+        long start = System.nanoTime();
+        List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
+        brokers.forEach((broker, known) -> {
+            QueueAddress queue = known.orElseGet(() -> queues.queueAt(broker, hash));
+            results.add(findAt(broker, topic, queue, key));
+        });
+        return anyOf(results).whenComplete((stored, fault) -> {
+            running.decrementAndGet();
+            LOG.debug(
+                    "topic={} key={} duplicate check took {} ms", topic, key, (System.nanoTime() - start) / 1_000_000);
+            if (fault == null && stored.isPresent()) {
+                found.increment();
+            }
+        });
+    }
+
+    /** Completes when all brokers have answered. One that has the message outweighs failures of the others. */
+    private static CompletionStage<Optional<Stored>> anyOf(List<CompletionStage<Optional<Stored>>> results) {
+        CompletionStage<Optional<Stored>> any = CompletableFuture.completedStage(Optional.empty());
+        for (CompletionStage<Optional<Stored>> result : results) {
+            CompletionStage<Optional<Stored>> before = any;
+            any = before.handle((stored, fault) -> fault == null && stored.isPresent()
+                            ? before
+                            : result.thenCompose(
+                                    found -> found.isPresent() ? CompletableFuture.completedStage(found) : before))
+                    .thenCompose(either -> either);
+        }
+        return any;
+    }
+
+    private CompletionStage<Optional<Stored>> findAt(
+            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+        CompletionStage<Optional<Long>> atMaster = broker.hasMaster()
+                ? findAtMaster(broker, topic, queue, key)
+                : CompletableFuture.failedStage(new GatewayException(
+                        Category.RETRY, broker + " is away and may have message " + key + " of topic " + topic));
+        return atMaster.handle((position, fault) -> fault == null
+                        ? CompletableFuture.completedStage(position)
+                        : calls.keys().findAtSlave(broker, topic, key).thenApply(copied -> {
+                            if (copied.isEmpty()) {
+                                throw GatewayException.of(fault); // the master may still have the message
+                            }
+                            return copied;
+                        }))
+                .thenCompose(position -> position)
+                .thenApply(position -> position.map(at -> new Stored(broker, at)));
+    }
+
+    /** Uses the connection of the sends first: the answer shows that the broker has read all earlier sends. */
+    private CompletionStage<Optional<Long>> findAtMaster(
+            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+        int connectionsEnded = broker.interruptedSends().connectionsEnded();
+        return calls.keys()
+                .find(broker, topic, key)
+                .thenCompose(position -> position.isPresent()
+                        ? CompletableFuture.completedStage(position)
+                        : interruptedSendsRead(broker, connectionsEnded)
+                                .thenCompose(read -> findWhenIndexed(broker, topic, queue, key)));
+    }
+
+    private CompletionStage<Optional<Long>> findWhenIndexed(
+            Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+        long since = System.nanoTime();
+        // Without the pause, the broker's answer could not tell earlier sends from new ones.
+        return afterPause(() -> awaitIndexed(broker, since, -1))
+                .thenCompose(progress -> calls.keys()
+                        .find(broker, topic, key)
+                        .thenCompose(position -> position.isPresent()
+                                ? CompletableFuture.completedStage(position)
+                                : queue == null
+                                        ? requireNoTopic(broker, topic, key)
+                                        : indexOf(broker, progress).thenCompose(index -> scan(queue, key, index))));
+    }
+
+    /** Waits until the broker has read the sends of connections that had ended before its last answer. */
+    private CompletionStage<Void> interruptedSendsRead(Broker broker, int ended) {
+        broker.interruptedSends().brokerAnswered(ended);
+        long wait = broker.interruptedSends().unreadForMillis();
+        if (wait == 0) {
+            return CompletableFuture.completedStage(null);
+        }
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        scheduler.after(wait, () -> read.complete(null));
+        return read;
+    }
+
+    /** The name server lists no queues of the topic there. That may be outdated, so the broker itself is asked. */
+    private CompletionStage<Optional<Long>> requireNoTopic(Broker broker, String topic, String key) {
+        return calls.admin().hasTopic(broker, topic).thenApply(has -> {
+            if (has) {
+                throw new GatewayException(
+                        Category.RETRY,
+                        broker + " may have message " + key + ", but its queues of " + topic + " are unknown");
+            }
+            return Optional.empty();
+        });
+    }
+
+    /** Waits until all sends before {@code since} are indexed or dropped. {@code end}: after the last one, or -1. */
+    private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, long since, long end) {
+        return refresh.apply(broker).thenCompose(refreshed -> {
+            BrokerProgress now = broker.progress();
+            if (now == null || now.askedAtNanos() - since < 0) {
+                throw new GatewayException(Category.RETRY, broker + " does not report its progress");
+            }
+            long stored = end < 0 && now.hasStartedSendsBefore(since) ? now.end() : end;
+            if (stored >= 0 && now.dispatchedTo() >= stored) {
+                return CompletableFuture.completedStage(now);
+            }
+            if (System.nanoTime() - since > TIMEOUT_NANOS) {
+                throw new GatewayException(Category.RETRY, broker + " is busy: it has not indexed all stored messages");
+            }
+            return afterPause(() -> awaitIndexed(broker, since, stored));
+        });
+    }
+
+    private <T> CompletionStage<T> afterPause(Supplier<CompletionStage<T>> request) {
+        CompletableFuture<Supplier<CompletionStage<T>>> pause = new CompletableFuture<>();
+        scheduler.after(PAUSE_MILLIS, () -> pause.complete(request));
+        return pause.thenCompose(Supplier::get);
+    }
+
+    private CompletionStage<KeyIndexState> indexOf(Broker broker, BrokerProgress progress) {
+        KeyIndexState known = indexes.get(broker);
+        if (known != null && known.bootMillis() == progress.bootMillis()) {
+            return CompletableFuture.completedStage(known);
+        }
+        return calls.keys()
+                .indexesKeys(broker)
+                .exceptionally(fault -> {
+                    LOG.warn("broker={} does not tell whether it indexes keys: {}", broker, fault.toString());
+                    return false;
+                })
+                .thenApply(kept -> {
+                    KeyIndexState index = new KeyIndexState(progress.bootMillis(), kept && progress.bootMillis() > 0);
+                    if (!index.kept()) {
+                        LOG.warn(
+                                "broker={} keeps no index of keys (expected: messageIndexEnable=true): duplicates are"
+                                        + " found only in the last {} messages of a queue",
+                                broker,
+                                MOST_SCANNED);
+                    }
+                    indexes.put(broker, index);
+                    return index;
+                });
+    }
+
+    /** Scans what the index lacks: everything, or the messages from before the broker's start. */
+    private CompletionStage<Optional<Long>> scan(QueueAddress queue, String key, KeyIndexState index) {
+        return calls.maxOffset(queue)
+                .thenCompose(end -> !index.kept() || end == 0
+                        ? CompletableFuture.completedStage(end)
+                        : calls.offsetByTime(queue, index.bootMillis())
+                                .thenApply(boot -> Math.min(end, boot + 1))) // some versions return the offset before
+                .thenCompose(to -> scanner.find(queue, key, Math.max(0, to - MOST_SCANNED), to));
+    }
+}

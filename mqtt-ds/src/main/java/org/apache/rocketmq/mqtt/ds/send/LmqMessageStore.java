@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores each message once, under its parent topic; the broker indexes it in the light queues of all matching filters.
+ * The messages of each publisher keep their order; those of different publishers are sent in parallel. Any thread.
+ */
+public final class LmqMessageStore implements MessageStore {
+
+    private final SendSettings settings;
+    private final ParentTopics parents;
+    private final QueueDirectory queues;
+    private final Meters.Timer storeLatency;
+    private final Meters.Counter overflowCopies;
+    private final Meters.Counter dispatched;
+    private final AtomicLong pendingBytes = new AtomicLong();
+    private final ConcurrentMap<ClientId, PublisherSequence> sequences = new ConcurrentHashMap<>();
+    private final Senders senders;
+    private final BurstWriter bursts;
+    private final ReplySender replies;
+    private final Tracer tracer;
+
+    public LmqMessageStore(
+            SendSettings settings,
+            Cluster cluster,
+            Directories directories,
+            Scheduler scheduler,
+            PauseDetector pauses,
+            ArrivalListener arrivals,
+            Tracer tracer,
+            Meters meters) {
+        this.settings = settings;
+        this.parents = directories.parents();
+        this.queues = directories.queues();
+        this.tracer = tracer;
+        SendContext context = new SendContext(
+                new ConcurrentHashMap<>(),
+                directories.topics(),
+                cluster.calls(),
+                new BatchSender(cluster.calls().sends(), settings.sendTimeout().toMillis()),
+                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refresh, scheduler, meters),
+                cluster::possible,
+                settings.brokerChoice(),
+                scheduler,
+                pauses,
+                settings.sendTimeout().toMillis(),
+                new PropertyRules(
+                        directories.topics()::isCompacted, cluster.calls()::queueExists, System::nanoTime, meters),
+                new SendResultLog(meters, System::nanoTime),
+                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null);
+        this.senders = new Senders(context, settings, cluster, arrivals);
+        this.bursts = new BurstWriter(senders, directories.bursts(), meters);
+        this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
+        this.storeLatency = meters.timer("mqtt_store_latency");
+        this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
+        this.dispatched = meters.counter("mqtt_store_dispatched");
+        meters.gauge("mqtt_store_pending_bytes", pendingBytes::get);
+    }
+
+    public record Directories(
+            ParentTopics parents, TopicDirectory topics, QueueDirectory queues, RecentBursts bursts) {}
+
+    @Override
+    public CompletionStage<Void> append(Message message) {
+        return append(message, null, null);
+    }
+
+    @Override
+    public CompletionStage<Void> append(Message message, PublishHistory history) {
+        return append(message, null, settings.deliverFromMemory() ? history : null);
+    }
+
+    @Override
+    public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
+        return append(message, new Once(key, mayBeStored, permit), null);
+    }
+
+    private CompletionStage<Void> append(
+            Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
+        if (message.topic().isReply()) {
+            return answer(message, deduplication == null ? () -> true : deduplication.permit());
+        }
+        long start = System.nanoTime();
+        CompletionStage<Void> stored = store(
+                parents.of(message.topic().firstLevel()),
+                message,
+                queues.queuesFor(message.topic()),
+                deduplication,
+                history);
+        return stored.whenComplete((done, fault) -> {
+            if (fault == null) {
+                storeLatency.recordNanos(System.nanoTime() - start);
+            }
+        });
+    }
+
+    /** Passes an answer to a waiting producer. Uses memory like other messages, since brokers may be slow. */
+    private CompletionStage<Void> answer(Message message, BooleanSupplier permit) {
+        int weight = message.weight();
+        GatewayException full = reserve(weight);
+        return full != null
+                ? CompletableFuture.failedStage(full)
+                : replies.send(message, permit).whenComplete((done, fault) -> pendingBytes.addAndGet(-weight));
+    }
+
+    /** Copies a backend message into light queues that lack it: see {@link #appendOnce}. Only they read the copy. */
+    public CompletionStage<Void> dispatch(
+            Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
+        dispatched.increment();
+        return store(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
+    }
+
+    /** Stores an unacknowledged message again, in one queue of its client. Keeps the order per client and topic. */
+    CompletionStage<Void> storeFor(ClientId client, Message message, QueueName target, Map<String, String> properties) {
+        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        encoded.properties().putAll(properties);
+        OrderedSender.Key sender = new OrderedSender.Key(settings.retryTopic(), message.topic(), client);
+        Publication copy = new Publication(
+                message,
+                List.of(senders.prepare(sender, encoded, List.of(target), null)),
+                null,
+                null,
+                new CompletableFuture<>());
+        return withMemory(copy, () -> storeAtOnce(copy));
+    }
+
+    /** Stores arrival notices in the light queue of another gateway, which polls that queue itself. */
+    public CompletionStage<Void> storeNotices(String node, Payload notices) {
+        QueueName queue = LmqNames.ofNodeQueue(node);
+        TopicName topic = new TopicName(settings.notifyRetryTopic() + '/' + Integer.toHexString(node.hashCode()));
+        Message message = new Message(topic, notices, Qos.AT_LEAST_ONCE, false, null);
+        Publication.Send send = senders.prepare(
+                keyOf(settings.notifyRetryTopic(), message), MessageCodec.encode(message), List.of(queue), null);
+        Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
+        return withMemory(
+                notice,
+                () -> senders.submit(send.sender(), send.outgoing())
+                        .whenComplete((stored, fault) -> notice.finish(fault)));
+    }
+
+    /**
+     * @param deduplication null if the message may be stored twice rather than lost
+     * @param history null if subscribers must read the message from the broker
+     */
+    private CompletionStage<Void> store(
+            String parent,
+            Message message,
+            Collection<QueueName> targets,
+            @Nullable Once deduplication,
+            @Nullable PublishHistory history) {
+        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        List<List<QueueName>> portions = DispatchLists.portions(targets);
+        if (!targets.isEmpty() && !senders.context().topics().hasLightQueues(parent)) {
+            portions.add(0, List.of()); // backend services read the original, subscribers the copies
+        }
+        List<Publication.Send> sends = new ArrayList<>(portions.size());
+        sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication));
+        for (List<QueueName> portion : portions.subList(1, portions.size())) {
+            overflowCopies.increment();
+            sends.add(senders.prepareCopy(message, portion, deduplication));
+        }
+        Publication publication = new Publication(message, sends, deduplication, history, new CompletableFuture<>());
+        String id = tracer.isActive() ? MessageCodec.idOf(parent, encoded.properties()) : null;
+        CompletionStage<Void> stored = withMemory(publication, () -> {
+            senders.arrivals().onSend(targets, publication.done());
+            storeInOrder(publication);
+        });
+        return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(message, id)));
+    }
+
+    private static OrderedSender.Key keyOf(String parent, Message message) {
+        return new OrderedSender.Key(parent, message.topic(), message.publisher());
+    }
+
+    private void storeInOrder(Publication publication) {
+        ClientId publisher = publication.message().publisher();
+        if (publisher == null || (!publication.hasSubscribers() && !sequences.containsKey(publisher))) {
+            storeAtOnce(publication);
+            return;
+        }
+        senders.searchEarly(publication.original());
+        PublisherSequence sequence = sequenceOf(publisher);
+        while (!sequence.add(publication)) { // it has just ended
+            sequences.remove(publisher, sequence);
+            sequence = sequenceOf(publisher);
+        }
+    }
+
+    private PublisherSequence sequenceOf(ClientId publisher) {
+        return sequences.computeIfAbsent(
+                publisher, key -> new PublisherSequence(senders, bursts, ended -> sequences.remove(key, ended)));
+    }
+
+    /** Keeps only the order of the message's topic. */
+    private void storeAtOnce(Publication publication) {
+        senders.store(publication).whenComplete((stored, fault) -> publication.finish(fault));
+    }
+
+    /** Starts to store a message, unless it is too large or there is no memory left. */
+    private CompletionStage<Void> withMemory(Publication publication, Runnable start) {
+        int size = publication.original().outgoing().body.length;
+        if (size > SendSettings.LARGEST_MESSAGE) { // escaped, MQTT 5.0 properties are longer
+            return CompletableFuture.failedStage(GatewayException.tooLarge(
+                    Category.REFUSED,
+                    "message of " + size + " bytes (expected: at most " + SendSettings.LARGEST_MESSAGE
+                            + " with the properties that are stored in the body)"));
+        }
+        long weight = publication.weight();
+        GatewayException full = reserve(weight);
+        if (full != null) {
+            return CompletableFuture.failedStage(full);
+        }
+        CompletionStage<Void> done =
+                publication.done().whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight));
+        start.run();
+        return done;
+    }
+
+    private @Nullable GatewayException reserve(long weight) {
+        if (pendingBytes.addAndGet(weight) <= settings.pendingMemory()) {
+            return null;
+        }
+        long others = pendingBytes.addAndGet(-weight);
+        return new GatewayException(
+                Category.RETRY,
+                "messages waiting for brokers: " + others + " bytes (expected: < " + settings.pendingMemory() + ")");
+    }
+}

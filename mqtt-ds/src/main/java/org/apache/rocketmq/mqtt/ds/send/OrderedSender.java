@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], each until it is stored or late. A late
+ * message is dropped together with the messages queued after it. Several messages are in flight together if that cannot
+ * change their order: see {@link SendAttempts#canLead}. The next ones follow when all of them are answered. Lives while
+ * it has messages. Guarded by this; futures complete outside the lock, in the order of the messages.
+ */
+final class OrderedSender {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
+    private static final long FIRST_PAUSE_MILLIS = 20;
+    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+
+    private static final int MOST_IN_FLIGHT = 64;
+    private static final long MOST_BYTES_IN_FLIGHT = 1 << 16;
+
+    private final Key key;
+    private final SendContext context;
+    private final SendAttempts attempts;
+    private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
+    private boolean ended;
+    private long pauseMillis = FIRST_PAUSE_MILLIS; // owned by the thread that sends the oldest message
+
+    /** Messages with the same key stay in order. Copies for backend services have no publisher. */
+    record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
+
+        /**
+         * Topics often end with the ID of their publisher. With the factor 31 of a record, the lowest five bits of all
+         * these keys would be equal.
+         */
+        @Override
+        public int hashCode() {
+            return 2 * topic.hashCode() + Objects.hashCode(publisher);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && topic.equals(key.topic)
+                    && parent.equals(key.parent)
+                    && Objects.equals(publisher, key.publisher);
+        }
+
+        /** Keeps hash maps fast when clients choose names with equal hash codes. */
+        @Override
+        public int compareTo(Key other) {
+            int byTopic = topic.compareTo(other.topic);
+            int byParent = byTopic != 0 ? byTopic : parent.compareTo(other.parent);
+            return byParent != 0 ? byParent : text(publisher).compareTo(text(other.publisher));
+        }
+
+        private static String text(@Nullable ClientId client) {
+            return client == null ? "" : client.value();
+        }
+    }
+
+    OrderedSender(Key key, SendContext context) {
+        this.key = key;
+        this.context = context;
+        this.attempts = new SendAttempts(key, context);
+    }
+
+    /** Queues a message, and starts the search for it if it may be stored already. False if the sender has ended. */
+    boolean add(Outgoing message) {
+        if (message.needsSearch()) {
+            attempts.searchEarly(message);
+        }
+        synchronized (this) {
+            if (ended) {
+                return false;
+            }
+            waiting.addLast(message);
+            if (waiting.size() > 1) {
+                return true;
+            }
+        }
+        sendFrom(message);
+        return true;
+    }
+
+    /** Sends the oldest message, and others with it if possible. */
+    private void sendFrom(Outgoing oldest) {
+        if (oldest.isLate()) {
+            drop(oldest, true, attempts.late());
+            return;
+        }
+        TopicQueues known = context.topics().known(key.parent());
+        CompletionStage<TopicQueues> queues =
+                known == null ? context.topics().resolve(key.parent()) : CompletableFuture.completedStage(known);
+        queues.thenApply(found -> {
+                    QueueAddress home = attempts.home(found, oldest);
+                    List<Outgoing> together = together(oldest, home);
+                    return new Flight(together, attempts.start(together, found, home));
+                })
+                .whenComplete((flight, fault) -> {
+                    if (fault == null) {
+                        awaitResult(flight, 0);
+                    } else {
+                        onFailure(oldest, GatewayException.of(fault));
+                    }
+                });
+    }
+
+    /** The oldest message, and the ones behind it that may be in flight with it. */
+    private synchronized List<Outgoing> together(Outgoing oldest, @Nullable QueueAddress home) {
+        if (waiting.size() == 1 || !attempts.canLead(oldest, home)) {
+            return List.of(oldest);
+        }
+        List<Outgoing> together = new ArrayList<>();
+        long bytes = 0;
+        for (Outgoing each : waiting) {
+            bytes += each.weight();
+            boolean fits = together.size() < MOST_IN_FLIGHT && bytes <= MOST_BYTES_IN_FLIGHT;
+            if (each != oldest
+                    && !(fits
+                            && each.needsLightQueues() == oldest.needsLightQueues()
+                            && each.canFollow(context.pauses()))) {
+                break;
+            }
+            together.add(each);
+        }
+        return List.copyOf(together);
+    }
+
+    /** Messages that are in flight together. */
+    private static final class Flight {
+
+        private final List<Outgoing> messages;
+        private final List<CompletionStage<Stored>> results;
+        private @Nullable Stored last;
+        private int done; // messages from the first one on that are stored or refused for good
+        private @Nullable GatewayException failure; // of the message after them
+
+        Flight(List<Outgoing> messages, List<CompletionStage<Stored>> results) {
+            this.messages = messages;
+            this.results = results;
+        }
+    }
+
+    /** Handles the results in the order of the messages, so that they are acknowledged in this order. */
+    private void awaitResult(Flight flight, int index) {
+        Outgoing message = flight.messages.get(index);
+        flight.results.get(index).whenComplete((stored, fault) -> {
+            if (flight.failure != null) {
+                onResultAfterFailure(message, stored);
+            } else if (fault == null) {
+                checkOrder(flight, stored);
+                flight.done++;
+                message.stored.complete(stored);
+            } else if (flight.messages.size() > 1 && isFinal(message, GatewayException.of(fault))) {
+                flight.done++;
+                message.stored.completeExceptionally(fault);
+            } else {
+                flight.failure = GatewayException.of(fault);
+            }
+            if (index + 1 < flight.messages.size()) {
+                awaitResult(flight, index + 1);
+            } else {
+                onResults(flight);
+            }
+        });
+    }
+
+    /** Whether the message is not sent again. */
+    private static boolean isFinal(Outgoing message, GatewayException fault) {
+        return fault.category() != Category.RETRY || (message.isAtMostOnce && message.isUnanswered()); // [MQTT-4.3.1-1]
+    }
+
+    /**
+     * An earlier message has to be sent again. This one is sent again behind it, so that the newest message is the last
+     * one in the end, unless subscribers must not get it twice [MQTT-4.3.1-1, MQTT-4.3.3-2].
+     */
+    private static void onResultAfterFailure(Outgoing message, @Nullable Stored stored) {
+        if (stored != null && (message.isAtMostOnce || message.key != null)) {
+            message.storedEarly(stored);
+        } else if (stored != null) {
+            message.sentAgain();
+        }
+    }
+
+    private static void checkOrder(Flight flight, Stored stored) {
+        Stored last = flight.last;
+        if (last != null
+                && last.broker() == stored.broker()
+                && stored.position() >= 0
+                && stored.position() < last.position()) {
+            stored.broker().changedOrder();
+        }
+        flight.last = stored;
+    }
+
+    private void onResults(Flight flight) {
+        if (flight.done > 0) {
+            pauseMillis = FIRST_PAUSE_MILLIS;
+        }
+        Outgoing next = removeAndPeek(flight.messages.subList(0, flight.done));
+        if (next != null && flight.failure != null) {
+            onFailure(next, flight.failure);
+        } else if (next != null) {
+            sendFrom(next);
+        }
+    }
+
+    private void onFailure(Outgoing message, GatewayException fault) {
+        boolean retry = fault.category() == Category.RETRY;
+        if (retry) {
+            LOG.debug("topic={} publisher={} not stored yet: {}", key.topic(), key.publisher(), fault.toString());
+            context.log().retries.increment();
+            context.topics().recheck(key.parent());
+        }
+        if (retry && message.isAtMostOnce && message.isUnanswered()) {
+            drop(message, false, fault); // [MQTT-4.3.1-1]
+        } else if (retry && !message.isLate()) {
+            context.scheduler().after(pauseMillis, () -> sendFrom(message));
+            pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+        } else {
+            drop(message, retry, fault);
+        }
+    }
+
+    private void drop(Outgoing message, boolean withFollowers, GatewayException fault) {
+        List<Outgoing> dropped;
+        Outgoing next;
+        synchronized (this) {
+            dropped = withFollowers ? withFollowers(message) : List.of(message);
+            next = removeAndPeek(dropped);
+        }
+        dropped.forEach(each -> each.stored.completeExceptionally(fault));
+        if (next != null && fault.category() == Category.UNWANTED) {
+            context.scheduler().after(0, () -> sendFrom(next)); // limits the stack: the next may be unwanted, too
+        } else if (next != null) {
+            sendFrom(next);
+        }
+    }
+
+    /** The late messages, and those that would overtake this one when it is sent again [MQTT-4.6.0-5]: not QoS 0. */
+    private List<Outgoing> withFollowers(Outgoing message) {
+        return waiting.stream()
+                .filter(each -> each.isLate() || !(message.isAtMostOnce || each.isAtMostOnce))
+                .toList();
+    }
+
+    /** Removes messages and returns the next one to send; null if the sender has ended. */
+    private @Nullable Outgoing removeAndPeek(List<Outgoing> done) {
+        synchronized (this) {
+            done.forEach(waiting::removeFirstOccurrence);
+            if (!waiting.isEmpty()) {
+                return waiting.peekFirst();
+            }
+            ended = true;
+        }
+        context.senders().remove(key, this);
+        return null;
+    }
+}

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.jspecify.annotations.Nullable;
+
+/** One RocketMQ message that waits for a broker. {@code stored} completes with its position. */
+final class Outgoing {
+
+    /** For a message that must not be stored twice. The permit to store it is asked for before each send. */
+    record Once(String key, boolean mayBeStored, BooleanSupplier permit) {
+
+        Once withKey(String other) {
+            return new Once(other, mayBeStored, permit);
+        }
+    }
+
+    /**
+     * @param position in the commit log, see {@link Broker#positionOf}
+     * @param queue null if a search found the message
+     * @param queueOffset -1 if it is not known
+     */
+    record Stored(Broker broker, long position, @Nullable QueueAddress queue, long queueOffset) {
+
+        /** A message that a search found. */
+        Stored(Broker broker, long position) {
+            this(broker, position, null, -1);
+        }
+
+        boolean wasFound() {
+            return queue == null;
+        }
+    }
+
+    /** @param startedAt on the clock of {@link PauseDetector} */
+    record Search(long startedAt, CompletionStage<Optional<Stored>> result) {}
+
+    final Map<String, String> properties;
+    final byte[] body;
+    final CompletableFuture<Stored> stored = new CompletableFuture<>();
+    final @Nullable String key;
+    final BooleanSupplier permit; // whether this gateway may still store the message, if no broker has it
+    final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
+    private final long deadlineNanos;
+    private final long weight;
+
+    private @Nullable Broker onlyBroker; // set before the sender owns the message
+    private @Nullable Search earlySearch; // set before the sender owns the message
+
+    // Owned by the sender while this is its oldest message:
+    private boolean mayBeStored;
+    private boolean mayHaveCopy;
+    private long notStoredAt; // no broker had the message at this time of the PauseDetector
+    private final Map<Broker, QueueAddress> unanswered = new HashMap<>(2);
+    private boolean isRefusedInBatch;
+    private @Nullable Stored storedEarly;
+
+    /** @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link System#nanoTime} */
+    Outgoing(
+            Map<String, String> properties,
+            byte[] body,
+            @Nullable Once deduplication,
+            boolean atMostOnce,
+            long now,
+            long deadlineNanos) {
+        this.properties = properties;
+        this.body = body;
+        this.key = deduplication == null ? null : deduplication.key();
+        this.mayBeStored = deduplication != null && deduplication.mayBeStored();
+        this.permit = deduplication == null ? () -> true : deduplication.permit();
+        this.isAtMostOnce = atMostOnce && key == null;
+        this.notStoredAt = now;
+        this.deadlineNanos = deadlineNanos;
+        this.weight = 500L + body.length + sizeOf(properties);
+    }
+
+    /** MQTT 5.0 properties and the names of light queues can be larger than the body. */
+    private static long sizeOf(Map<String, String> properties) {
+        long size = 0;
+        for (String value : properties.values()) {
+            size += value.length();
+        }
+        return size;
+    }
+
+    /** Whether another gateway or an earlier run may have stored the message, and no search for it has started. */
+    boolean needsSearch() {
+        return mayBeStored && earlySearch == null;
+    }
+
+    /** Whether another gateway or an earlier run may have stored the message. */
+    boolean mayBeStored() {
+        return mayBeStored;
+    }
+
+    /** The message is useless at any other broker. To be called before it is added to its sender. */
+    void bindTo(Broker broker) {
+        onlyBroker = broker;
+    }
+
+    /** Null if any broker will do. */
+    @Nullable
+    Broker onlyBroker() {
+        return onlyBroker;
+    }
+
+    /** To be called before the message is added to its sender. */
+    void searchStarted(Search search) {
+        earlySearch = search;
+    }
+
+    /** Returns the early search once; null if there is none or a later send made it worthless. */
+    @Nullable
+    Search takeSearch() {
+        Search search = unanswered.isEmpty() ? earlySearch : null;
+        earlySearch = null;
+        return search;
+    }
+
+    /** A send got no answer: the broker may have stored the message. */
+    void unanswered(QueueAddress queue) {
+        mayHaveCopy = true;
+        unanswered.put(queue.broker(), queue);
+    }
+
+    /** The broker has the message, and gets it again behind an earlier one. */
+    void sentAgain() {
+        mayHaveCopy = true;
+    }
+
+    /** Whether a broker may have the message twice. */
+    boolean mayHaveCopy() {
+        return mayHaveCopy;
+    }
+
+    boolean isUnanswered() {
+        return !unanswered.isEmpty();
+    }
+
+    /** No broker had the message when the search started. */
+    void notFound(long searchStartedAt) {
+        mayBeStored = false;
+        notStoredAt = searchStartedAt;
+        unanswered.clear();
+    }
+
+    /** A broker refused a batch with this message: it has to be sent alone. */
+    void refusedInBatch() {
+        isRefusedInBatch = true;
+    }
+
+    /** The broker has the message, but not one that was sent before it. */
+    void storedEarly(Stored position) {
+        storedEarly = position;
+    }
+
+    /** The position of a message that must not be sent again; null if it has to be sent. */
+    @Nullable
+    Stored storedEarly() {
+        return storedEarly;
+    }
+
+    /** Whether the message can be sent without a search for it, together with others. */
+    boolean canFollow(PauseDetector pauses) {
+        boolean isNew = !isRefusedInBatch && storedEarly == null && !(isAtMostOnce && isUnanswered());
+        return isNew && !isLate() && keyToFind(pauses) == null && permit.getAsBoolean();
+    }
+
+    boolean canBeInBatch() {
+        return !needsLightQueues() && !isRefusedInBatch;
+    }
+
+    boolean needsLightQueues() {
+        return properties.containsKey(MessageProperties.DISPATCH_LIST);
+    }
+
+    /**
+     * The key to search for before the next send; null if none is needed. While this process was paused, the client may
+     * have moved to another gateway, which may have stored the message.
+     */
+    @Nullable
+    String keyToFind(PauseDetector pauses) {
+        mayBeStored |= key != null && pauses.pausedSince(notStoredAt);
+        return mayBeStored || !unanswered.isEmpty() ? key : null;
+    }
+
+    /** The brokers that may have the message, the likeliest first, with its queue if this gateway sent it there. */
+    Map<Broker, Optional<QueueAddress>> possibleBrokers(Collection<Broker> all) {
+        Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
+        unanswered.forEach((broker, queue) -> brokers.put(broker, Optional.of(queue)));
+        if (mayBeStored) {
+            all.forEach(broker -> brokers.putIfAbsent(broker, Optional.empty()));
+        }
+        return brokers;
+    }
+
+    /** Approximate memory, in bytes. */
+    long weight() {
+        return weight;
+    }
+
+    boolean isLate() {
+        return deadlineNanos - System.nanoTime() <= 0;
+    }
+}

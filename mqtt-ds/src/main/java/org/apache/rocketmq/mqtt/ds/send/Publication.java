@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One MQTT message on its way to RocketMQ.
+ *
+ * @param sends the message under its parent topic, then copies for the light queues that it cannot name
+ * @param deduplication null if the message may be stored twice rather than lost
+ * @param history null if subscribers must read the message from the broker
+ * @param done completes when the message is stored and announced
+ */
+record Publication(
+        Message message,
+        List<Send> sends,
+        @Nullable Once deduplication,
+        @Nullable PublishHistory history,
+        CompletableFuture<Void> done) {
+
+    /** One RocketMQ message and its light queues. */
+    record Send(OrderedSender.Key sender, Outgoing outgoing, List<QueueName> queues) {}
+
+    Send original() {
+        return sends.get(0);
+    }
+
+    boolean hasCopies() {
+        return sends.size() > 1;
+    }
+
+    /** The light queues of the original and of its copies. */
+    List<QueueName> queues() {
+        return hasCopies()
+                ? sends.stream().flatMap(send -> send.queues().stream()).toList()
+                : original().queues();
+    }
+
+    boolean hasSubscribers() {
+        return hasCopies() || !original().queues().isEmpty();
+    }
+
+    /** Whether the client does not send the message again if it is not stored. */
+    boolean isAtMostOnce() {
+        return original().outgoing().isAtMostOnce;
+    }
+
+    /** Whether the client sends the message again after this failure: later ones must not be stored before it. */
+    boolean comesAgainAfter(@Nullable Throwable fault) {
+        return fault != null && !isAtMostOnce() && GatewayException.of(fault).category() == Category.RETRY;
+    }
+
+    void finish(@Nullable Throwable fault) {
+        if (fault == null) {
+            done.complete(null);
+        } else {
+            done.completeExceptionally(GatewayException.of(fault));
+        }
+    }
+
+    long weight() {
+        long weight = 0;
+        for (Send send : sends) {
+            weight += send.outgoing().weight();
+        }
+        return weight;
+    }
+}

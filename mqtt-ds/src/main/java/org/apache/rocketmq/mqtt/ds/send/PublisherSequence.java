@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds the messages of one publisher to light queues in its order, across topics. Messages of one topic follow each other
+ * to their {@link OrderedSender}. A message of another topic waits until those are stored, and until the other gateways
+ * know of them: their subscribers must not read it first. Messages that have gathered meanwhile are stored as one burst.
+ *
+ * <p>Lives while it has messages, or other gateways do not know of them. Guarded by this; one thread at a time runs its
+ * steps, outside the lock.
+ */
+final class PublisherSequence {
+
+    /** A burst takes two requests after each other. */
+    private static final int SMALLEST_BURST = 3;
+
+    private static final long MOST_BYTES_IN_BURST = 256 << 10;
+
+    private final Senders senders;
+    private final BurstWriter bursts;
+    private final Consumer<PublisherSequence> onEnd;
+    private final ArrayDeque<Publication> waiting = new ArrayDeque<>(2);
+
+    /** Messages and bursts that are being stored. */
+    private int storing;
+
+    /** The sender of the messages that are being stored, if further ones may follow them. */
+    private OrderedSender.@Nullable Key openSender;
+
+    /** Null if the other gateways know of all stored messages. */
+    private @Nullable CompletionStage<Void> knownToPeers;
+
+    /** The light queues of the messages that they do not know of; null if these differ. */
+    private @Nullable List<QueueName> lastQueues;
+
+    private boolean running;
+    private boolean ended;
+
+    PublisherSequence(Senders senders, BurstWriter bursts, Consumer<PublisherSequence> onEnd) {
+        this.senders = senders;
+        this.bursts = bursts;
+        this.onEnd = onEnd;
+    }
+
+    /** @return false if the sequence has ended */
+    boolean add(Publication publication) {
+        synchronized (this) {
+            if (ended) {
+                return false;
+            }
+            waiting.addLast(publication);
+        }
+        run();
+        return true;
+    }
+
+    private void run() {
+        synchronized (this) {
+            if (running || ended) {
+                return; // the other thread sees the change
+            }
+            running = true;
+        }
+        for (Runnable step = nextStep(); step != null; step = nextStep()) {
+            step.run();
+        }
+    }
+
+    /** Null if nothing can be done now. */
+    private synchronized @Nullable Runnable nextStep() {
+        Publication next = waiting.peekFirst();
+        if (next == null && storing == 0 && knownToPeers == null && !ended) {
+            ended = true;
+            return () -> onEnd.accept(this);
+        }
+        if (next == null || (next.hasSubscribers() && mustWait(next))) {
+            running = false;
+            return null;
+        }
+        if (!next.hasSubscribers()) {
+            waiting.removeFirst();
+            return () -> senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
+        }
+        List<Publication> burst = storing == 0 ? burst() : List.of();
+        if (!burst.isEmpty() && knownToPeers != null) {
+            running = false;
+            return null;
+        }
+        storing++;
+        if (burst.isEmpty()) {
+            waiting.removeFirst();
+            // The search for a repeated message may end with a copy, which later messages must not overtake.
+            openSender = next.original().outgoing().mayBeStored()
+                    ? null
+                    : next.original().sender();
+            lastQueues =
+                    (knownToPeers == null && storing == 1) || next.queues().equals(lastQueues) ? next.queues() : null;
+            return () -> store(next);
+        }
+        burst.forEach(each -> waiting.removeFirst());
+        openSender = null;
+        lastQueues = null;
+        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
+    }
+
+    private boolean mustWait(Publication next) {
+        return storing > 0
+                ? !next.original().sender().equals(openSender)
+                : knownToPeers != null && !next.queues().equals(lastQueues);
+    }
+
+    /** The first messages, if they are many enough and have several topics; otherwise none. */
+    private List<Publication> burst() {
+        if (waiting.size() < SMALLEST_BURST || !senders.arrivals().allReadReferences()) {
+            return List.of();
+        }
+        List<Publication> burst = new ArrayList<>();
+        Set<QueueName> queues = new HashSet<>();
+        Set<TopicName> topics = new HashSet<>();
+        int nameBytes = 0;
+        long bytes = 0;
+        for (Publication each : waiting) {
+            for (QueueName queue : each.original().queues()) {
+                nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
+            }
+            bytes += each.weight();
+            boolean fits = burst.size() < Reference.MOST
+                    && bytes <= MOST_BYTES_IN_BURST
+                    && DispatchLists.fit(queues.size(), nameBytes);
+            if (!fits || each.hasCopies() || each.original().outgoing().mayBeStored()) {
+                break;
+            }
+            burst.add(each);
+            if (each.hasSubscribers()) {
+                topics.add(each.message().topic());
+            }
+        }
+        return burst.size() >= SMALLEST_BURST && topics.size() > 1 ? burst : List.of();
+    }
+
+    private static Set<QueueName> queuesOf(List<Publication> burst) {
+        return burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
+    }
+
+    private void store(Publication publication) {
+        senders.store(publication)
+                .thenCompose(stored -> bursts.addToQueuesIfMissing(publication, stored))
+                .whenComplete((done, fault) -> {
+                    publication.finish(fault);
+                    stored(publication.queues(), publication.comesAgainAfter(fault) ? fault : null);
+                });
+    }
+
+    /** @param fault of a message that the client sends again; the waiting ones must not overtake it [MQTT-4.6.0-5] */
+    private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
+        CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
+        List<Publication> dropped = List.of();
+        synchronized (this) {
+            storing--;
+            knownToPeers = known == null ? knownToPeers : known;
+            if (fault != null) {
+                dropped = waiting.stream().filter(each -> !each.isAtMostOnce()).toList();
+                waiting.removeIf(each -> !each.isAtMostOnce());
+            }
+        }
+        dropped.forEach(each -> each.finish(fault));
+        if (known != null) {
+            known.thenRun(() -> peersKnow(known));
+        }
+        run();
+    }
+
+    private void peersKnow(CompletionStage<Void> known) {
+        synchronized (this) {
+            knownToPeers = knownToPeers == known ? null : knownToPeers;
+        }
+        run();
+    }
+}

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
+import org.apache.rocketmq.mqtt.ds.broker.SendResult;
+import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
+import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends messages of one publisher and topic once, and reads the responses. Each attempt chooses the broker anew; a
+ * message with a key is searched for first, if a broker may have stored it. A failed attempt has the category RETRY if
+ * the message can be sent again. Any thread.
+ */
+record SendAttempts(OrderedSender.Key key, SendContext context) {
+
+    /** Characters of a topic in the log. */
+    private static final int MOST_SHOWN = 200;
+
+    /** Largest size of all properties, in bytes. A smaller message is not refused because of its body. */
+    private static final int MAX_PROPERTIES = 32_767;
+
+    /** The queue to send to; null if none is writable. */
+    @Nullable
+    QueueAddress home(TopicQueues queues, Outgoing message) {
+        Broker only = message.onlyBroker();
+        if (only == null) {
+            return queues.home(brokerHash(), hash());
+        }
+        QueueAddress queue = only.takesMessages() ? queues.queueAt(only, hash()) : null;
+        if (queue == null) {
+            throw new GatewayException(Category.REFUSED, only + " takes no messages of topic " + key.parent());
+        }
+        return queue;
+    }
+
+    /** Starts the search for a message that may be stored already, before it is the oldest one. */
+    void searchEarly(Outgoing message) {
+        TopicQueues known = context.duplicates().hasRoom() ? context.topics().known(key.parent()) : null;
+        QueueAddress home = known == null ? null : home(known, message);
+        if (known != null && home != null && message.key != null) {
+            message.searchStarted(search(message, message.key, known, home));
+        }
+    }
+
+    /**
+     * Whether other messages of the same kind can be in flight together with this one: in one batch if they have no
+     * light queues, and otherwise if the broker handles one request after the other.
+     */
+    boolean canLead(Outgoing message, @Nullable QueueAddress home) {
+        if (home == null || !message.canFollow(context.pauses())) {
+            return false;
+        }
+        return message.needsLightQueues()
+                ? home.broker().keepsOrder()
+                        && home.broker().capabilities().hasLightQueues()
+                        && context.topics().hasLightQueues(key.parent())
+                : takesBatches(home);
+    }
+
+    private boolean takesBatches(QueueAddress home) {
+        return home.broker().capabilities().sends().largestBatch() > 0
+                && context.topics().takesBatches(key.parent());
+    }
+
+    /** Sends messages together, or one alone. The stages complete in any order. */
+    List<CompletionStage<Stored>> start(List<Outgoing> messages, TopicQueues queues, @Nullable QueueAddress home) {
+        return home == null
+                ? List.of(retry("topic " + key.parent() + ": no writable queue"))
+                : messages.size() > 1 ? send(messages, home) : List.of(start(messages.get(0), queues, home));
+    }
+
+    private CompletionStage<Stored> start(Outgoing message, TopicQueues queues, QueueAddress home) {
+        Stored early = message.storedEarly();
+        if (early != null) {
+            return CompletableFuture.completedStage(early);
+        }
+        if (message.isAtMostOnce && message.isUnanswered()) {
+            return retry("topic " + key.parent() + ": a message of QoS 0 may be stored already");
+        }
+        if (message.needsLightQueues() && !home.broker().capabilities().hasLightQueues()) {
+            return noLightQueues(home.broker());
+        }
+        if (message.needsLightQueues() && !context.topics().hasLightQueues(key.parent())) {
+            return retry("topic " + key.parent() + ": turned out to have no light queues");
+        }
+        String sought = message.keyToFind(context.pauses());
+        if (sought == null) {
+            return sendAlone(message, home);
+        }
+        Search started = message.takeSearch();
+        Search search = started == null ? search(message, sought, queues, home) : started;
+        return search.result().thenCompose(stored -> {
+            if (stored.isPresent()) {
+                return CompletableFuture.completedStage(stored.get());
+            }
+            message.notFound(search.startedAt());
+            return sendAlone(message, home);
+        });
+    }
+
+    private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {
+        long now = context.pauses().now();
+        Map<Broker, Optional<QueueAddress>> brokers = message.possibleBrokers(possibleBrokers(queues, home.broker()));
+        return new Search(now, context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+    }
+
+    /** All brokers, including new and absent ones: the topic's route may be outdated. */
+    private List<Broker> possibleBrokers(TopicQueues queues, Broker likeliest) {
+        List<Broker> brokers = new ArrayList<>();
+        brokers.add(likeliest);
+        queues.writable().forEach(queue -> brokers.add(queue.broker()));
+        queues.readable().forEach(queue -> brokers.add(queue.broker()));
+        brokers.addAll(context.possible().get());
+        return brokers;
+    }
+
+    private int brokerHash() {
+        return context.brokerChoice().hashOf(key.topic(), key.publisher());
+    }
+
+    private int hash() {
+        return key.topic().value().hashCode();
+    }
+
+    private CompletionStage<Stored> sendAlone(Outgoing message, QueueAddress home) {
+        if (message.isLate()) { // the search took too long
+            return CompletableFuture.failedStage(late());
+        }
+        if (message.keyToFind(context.pauses()) != null) {
+            return retry("topic " + key.parent() + ": this gateway was paused during a duplicate check");
+        }
+        if (!message.permit.getAsBoolean()) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.UNWANTED, "topic " + key.parent() + ": another gateway may store the message now"));
+        }
+        return send(List.of(message), home).get(0);
+    }
+
+    private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
+        List<Content> contents = new ArrayList<>(messages.size());
+        for (Outgoing each : messages) {
+            contents.add(
+                    new Content(context.rules().apply(key, home.broker(), each.properties), Payload.of(each.body)));
+        }
+        boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
+        CompletionStage<List<SendResponse>> batch = asBatch ? sendBatch(messages, contents, home) : null;
+        List<CompletionStage<Stored>> results = new ArrayList<>(messages.size());
+        for (int i = 0; i < messages.size(); i++) {
+            int index = i;
+            CompletionStage<SendResponse> response = batch == null
+                    ? context.calls().sends().send(home, contents.get(i), context.sendTimeoutMillis())
+                    : batch.thenApply(responses -> responses.get(index));
+            results.add(result(messages.get(i), contents.get(i), response, home));
+        }
+        return results;
+    }
+
+    /**
+     * A message with a key does not wait for earlier requests: if this process was paused meanwhile, another gateway may
+     * have stored it.
+     */
+    private CompletionStage<List<SendResponse>> sendBatch(
+            List<Outgoing> messages, List<Content> contents, QueueAddress home) {
+        boolean mayWait = messages.stream().allMatch(each -> each.key == null);
+        long bytes = messages.stream().mapToLong(Outgoing::weight).sum();
+        return context.batches().send(home, contents, bytes, mayWait);
+    }
+
+    private CompletionStage<Stored> result(
+            Outgoing message, Content sent, CompletionStage<SendResponse> answer, QueueAddress home) {
+        return answer.whenComplete((response, fault) -> {
+                    boolean unknown = fault == null
+                            ? response.result().stored() == IsStored.UNKNOWN
+                            : !BrokerCalls.wasNotSent(fault);
+                    if (unknown) {
+                        message.unanswered(home);
+                    }
+                })
+                .thenCompose(response -> {
+                    if (!response.isStored()) {
+                        return notStored(message, home, response);
+                    }
+                    if (message.needsLightQueues()
+                            && !home.broker().capabilities().hasLightQueues()) {
+                        return noLightQueues(home.broker()); // it has just restarted without them
+                    }
+                    countIfElsewhere(home.broker());
+                    context.rules().stored(message.properties, sent.properties());
+                    context.log().stored(home.broker(), response);
+                    return acknowledged(message, home, response);
+                });
+    }
+
+    /** Completes when the message may be acknowledged: at once, unless a slave must have it. */
+    private CompletionStage<Stored> acknowledged(Outgoing message, QueueAddress home, SendResponse response) {
+        Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
+        ReplicationWaiter replication = context.replication();
+        boolean lacksSlave = response.result() == SendResult.STORED_WITHOUT_SLAVE
+                || response.result() == SendResult.STORED_SLAVE_LATE;
+        if (replication == null || !lacksSlave) {
+            return CompletableFuture.completedStage(stored);
+        }
+        return replication.await(home.broker()).handle((done, lost) -> {
+            if (lost != null) {
+                message.unanswered(home);
+                throw GatewayException.of(lost);
+            }
+            return stored;
+        });
+    }
+
+    private CompletionStage<Stored> notStored(Outgoing message, QueueAddress home, SendResponse response) {
+        GatewayException fault = fault(message, home, response);
+        if (response.result() == SendResult.BATCH_REFUSED) {
+            message.refusedInBatch();
+        }
+        if (response.result().again() == Again.CHANGED) {
+            return context.rules()
+                    .learn(response.result(), key.parent(), home.broker(), message.properties)
+                    .thenCompose(learnt -> CompletableFuture.failedStage(fault));
+        }
+        if (response.result().again() == Again.NO) {
+            context.log().rejected(home.broker(), describe(message), response);
+        }
+        return CompletableFuture.failedStage(fault);
+    }
+
+    private static GatewayException fault(Outgoing message, QueueAddress home, SendResponse response) {
+        int limit = response.bodyLimit();
+        int size = message.body.length;
+        if (response.result() == SendResult.ILLEGAL && size > (limit > 0 ? limit : MAX_PROPERTIES)) {
+            return GatewayException.tooLarge(
+                    Category.REFUSED,
+                    "message of " + size + " bytes (expected: at most " + (limit > 0 ? limit + ", " : "")
+                            + "the maxMessageSize of " + home.broker() + ")");
+        }
+        return new GatewayException(
+                response.result().again() == Again.NO ? Category.REFUSED : Category.RETRY,
+                "send to " + home + ": " + response.detail());
+    }
+
+    private String describe(Outgoing message) {
+        String topic = key.topic().value();
+        String shown = topic.length() <= MOST_SHOWN ? topic : topic.substring(0, MOST_SHOWN) + "...";
+        return "client=" + key.publisher() + " topic=" + shown + " bytes=" + message.body.length;
+    }
+
+    GatewayException late() {
+        return new GatewayException(Category.RETRY, "topic " + key.parent() + ": not sent in time");
+    }
+
+    private static CompletionStage<Stored> noLightQueues(Broker broker) {
+        return retry(broker + " has no light queues, but the message has subscribers");
+    }
+
+    private static CompletionStage<Stored> retry(String reason) {
+        return CompletableFuture.failedStage(new GatewayException(Category.RETRY, reason));
+    }
+
+    /** Counts the message if its preferred broker was unavailable. */
+    private void countIfElsewhere(Broker stored) {
+        for (Broker broker : context.possible().get()) {
+            if (!broker.takesMessages()
+                    && TopicQueues.affinity(brokerHash(), broker) > TopicQueues.affinity(brokerHash(), stored)) {
+                context.log().rehashed.increment();
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.Collection;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.jspecify.annotations.Nullable;
+
+/** Shared by all {@link OrderedSender}s. {@code replication} is null if messages are acknowledged without a slave. */
+record SendContext(
+        ConcurrentMap<OrderedSender.Key, OrderedSender> senders,
+        TopicDirectory topics,
+        BrokerCalls calls,
+        BatchSender batches,
+        DuplicateCheck duplicates,
+        Supplier<Collection<Broker>> possible,
+        BrokerChoice brokerChoice,
+        Scheduler scheduler,
+        PauseDetector pauses,
+        long sendTimeoutMillis,
+        PropertyRules rules,
+        SendResultLog log,
+        @Nullable ReplicationWaiter replication) {}

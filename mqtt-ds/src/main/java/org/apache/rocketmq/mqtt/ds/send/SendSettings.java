@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.time.Duration;
+
+/** The settings of the data server that concern storing. They are described there. */
+public record SendSettings(
+        String dispatchTopic,
+        String retryTopic,
+        String notifyRetryTopic,
+        Duration sendTimeout,
+        Duration storeTimeout,
+        long pendingMemory,
+        boolean awaitSlave,
+        boolean deliverFromMemory,
+        BrokerChoice brokerChoice) {
+
+    /** Bytes of a message. Brokers close the shared connection if a frame, with 32 KB of properties, is too large. */
+    public static final int LARGEST_MESSAGE =
+            Integer.getInteger("com.rocketmq.remoting.frameMaxLength", 1 << 24) - (1 << 16);
+}

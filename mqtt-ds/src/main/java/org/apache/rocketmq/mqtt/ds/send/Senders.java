@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
+import org.apache.rocketmq.mqtt.ds.send.Publication.Send;
+import org.jspecify.annotations.Nullable;
+
+/** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
+record Senders(SendContext context, SendSettings settings, Cluster cluster, ArrivalListener arrivals) {
+
+    /** Bytes of a message that subscribers get from memory. Larger ones are read when a subscriber can take them. */
+    private static final int MAX_IN_MEMORY = 64 << 10;
+
+    /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
+    private static final long OWN_STREAM = 0;
+
+    /** Prepares a message for some light queues. Its time to be stored begins now. */
+    Send prepare(
+            OrderedSender.Key sender,
+            MessageCodec.Encoded encoded,
+            List<QueueName> queues,
+            @Nullable Once deduplication) {
+        if (!queues.isEmpty()) {
+            encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
+        }
+        Once hashed = deduplication == null ? null : deduplication.withKey(encoded.assignKey(deduplication.key()));
+        return new Send(sender, outgoing(encoded, hashed), queues);
+    }
+
+    /** A copy of a message that only the given light queues contain. */
+    Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
+        return prepare(
+                new OrderedSender.Key(settings.dispatchTopic(), message.topic(), message.publisher()),
+                MessageCodec.encode(message),
+                queues,
+                deduplication == null
+                        ? null
+                        : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+    }
+
+    /** @param deduplication has the unique key of the message */
+    Outgoing outgoing(MessageCodec.Encoded encoded, @Nullable Once deduplication) {
+        return new Outgoing(
+                encoded.properties(),
+                encoded.body().bytes(),
+                deduplication,
+                encoded.isAtMostOnce(),
+                context.pauses().now(),
+                System.nanoTime() + settings.storeTimeout().toNanos());
+    }
+
+    /** Starts the search for a message that may be stored already, while it waits for others. */
+    void searchEarly(Send send) {
+        if (send.outgoing().needsSearch()) {
+            new SendAttempts(send.sender(), context).searchEarly(send.outgoing());
+        }
+    }
+
+    /** Stores a message behind the earlier ones of its sender, without an announcement. */
+    CompletionStage<Stored> submit(OrderedSender.Key key, Outgoing message) {
+        OrderedSender sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
+        while (!sender.add(message)) { // it has just sent its last message
+            context.senders().remove(key, sender);
+            sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
+        }
+        return message.stored;
+    }
+
+    /** Stores and announces a message and its copies. Returns where the original is. */
+    CompletionStage<Stored> store(Publication publication) {
+        CompletionStage<Stored> all = store(publication, publication.original());
+        for (int i = 1; i < publication.sends().size(); i++) {
+            all = all.thenCombine(store(publication, publication.sends().get(i)), (original, copy) -> original);
+        }
+        return all;
+    }
+
+    /** Stores and announces one RocketMQ message for a publication. */
+    CompletionStage<Stored> store(Publication publication, Send send) {
+        return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
+            // A subscriber could get an earlier copy after later messages.
+            boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
+            Content content = contentOf(publication, mustBeRead ? null : stored, Content.WHOLE);
+            if (fault == null) {
+                announce(send.queues(), stored.broker(), stored.position(), content);
+            } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
+                cluster.brokers().forEach(each -> announce(send.queues(), each, ArrivalListener.UNKNOWN, null));
+            }
+        });
+    }
+
+    /** Announces a message of a burst, which has its number in the reference that was stored. */
+    void announcePart(Publication publication, int number, Outgoing reference, Stored stored) {
+        long position =
+                stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
+        Content content = contentOf(publication, reference.mayHaveCopy() ? null : stored, number);
+        announce(publication.queues(), stored.broker(), position, content);
+    }
+
+    /**
+     * What subscribers can get before they could read the message.
+     *
+     * @param stored null if storing failed, or if subscribers have to read the message in any case
+     */
+    private static @Nullable Content contentOf(Publication publication, @Nullable Stored stored, int part) {
+        Message message = publication.message();
+        PublishHistory history = publication.history();
+        if (history == null) {
+            return null;
+        }
+        if (stored == null || stored.position() == ArrivalListener.UNKNOWN) {
+            history.failed(message.topic());
+            return null;
+        }
+        boolean isAllowed = history.stored(message, stored.broker().name())
+                && !stored.broker().capabilities().sends().showsLate();
+        return isAllowed && message.weight() <= MAX_IN_MEMORY ? new Content(message, OWN_STREAM, part) : null;
+    }
+
+    void announce(Collection<QueueName> queues, Broker broker, long position, @Nullable Content content) {
+        for (QueueName queue : queues) {
+            arrivals.onArrival(queue, broker, position, content, Source.OWN);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class QueueWindowTest {
+
+    private final QueueWindow window = new QueueWindow(new QueueWindow.Memory(1_000_000));
+
+    @BeforeEach
+    void readTwoMessages() {
+        window.startAt(new Start(5, 100, 0));
+        window.append(List.of(message(5, 120), message(6, 130)));
+    }
+
+    private static StoredMessage message(long offset, long position) {
+        return StoredMessage.undeliverable(offset, position, 0);
+    }
+
+    @Test
+    void findsTheFirstMessageAtOrAfterAPosition() {
+        assertThat(window.find(100)).hasValue(5);
+        assertThat(window.find(121)).hasValue(6);
+        assertThat(window.find(131)).hasValue(7);
+        assertThat(window.find(99)).as("older messages were not read").isEmpty();
+    }
+
+    @Test
+    void knowsWhereRemovedMessagesEnd() {
+        window.clear();
+        assertThat(window.find(131)).hasValue(7);
+        assertThat(window.hasNothingFrom(131)).isTrue();
+        assertThat(window.find(130)).as("a removed message").isEmpty();
+        window.append(List.of(message(7, 140)));
+        assertThat(window.find(131)).hasValue(7);
+        assertThat(window.hasNothingFrom(131)).isFalse();
+        assertThat(window.hasNothingFrom(141)).isTrue();
+    }
+}

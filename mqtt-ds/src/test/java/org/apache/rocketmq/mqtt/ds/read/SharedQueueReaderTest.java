@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
+import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Reads from a broker that loses messages, or stores one during a check. */
+final class SharedQueueReaderTest {
+
+    private static final QueueName QUEUE = new QueueName("%LMQ%t");
+    private static final long HOLD_MILLIS = 60_000;
+
+    private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+    private final CountingMeters meters = new CountingMeters();
+    private final ScriptedServer server = new ScriptedServer();
+    private final Cluster cluster = new Cluster(
+            List.of(server.address()),
+            TestSettings.OPEN,
+            new InMemoryMetadata(new InMemoryRoutes()),
+            scheduler,
+            meters);
+
+    private volatile List<Long> queue = List.of(); // commit-log offsets of its messages
+    private volatile boolean holds = true;
+    private volatile long pulledFrom = -1;
+    private Broker broker;
+    private QueueReader calls;
+    private SharedQueueReader reader;
+    private final SubscribedQueue subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
+
+    @BeforeEach
+    void connect() throws Exception {
+        server.lists(Map.of("broker-a", server.address()))
+                .endsAt(100_000)
+                .answers(RequestCode.GET_MAX_OFFSET, this::end)
+                .answers(RequestCode.PULL_MESSAGE, this::pulled);
+        done(cluster.start(60_000));
+        broker = Objects.requireNonNull(cluster.broker("broker-a"));
+        LmqMeters lmqMeters = new LmqMeters(meters);
+        calls = new QueueReader(
+                cluster.calls(),
+                QueueAddress.ofLightQueue(broker, QUEUE.value()),
+                lmqMeters,
+                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")),
+                new RecentBursts());
+        reader = new SharedQueueReader(
+                subscribed,
+                calls,
+                0,
+                new QueueReaderContext(
+                        scheduler,
+                        HOLD_MILLIS,
+                        new QueueWindow.Memory(1_000_000),
+                        lmqMeters,
+                        cluster.commitLogs()::refresh,
+                        (queue, at, position) -> {}));
+    }
+
+    @AfterEach
+    void close() {
+        reader.close();
+        cluster.close();
+        server.close();
+        scheduler.close();
+    }
+
+    @Test
+    void withAHeldPullReadsAllMessagesOfABrokerWithANewDisk() throws Exception {
+        cluster.listen(restartingTheReader());
+        readThreeMessages();
+        replaceThemBySix();
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 6);
+        assertThat(reader.window().first()).isZero();
+        assertThat(reader.window().generation()).isEqualTo(1);
+    }
+
+    @Test
+    void whenIdleReadsAllMessagesOfABrokerWithANewDisk() throws Exception {
+        cluster.listen(restartingTheReader());
+        holds = false;
+        readThreeMessages();
+        replaceThemBySix();
+        await().atMost(20, SECONDS).until(() -> reader.window().generation() == 1);
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 6);
+    }
+
+    @Test
+    void rejectsAnOldOffsetOfASlowConsumerAfterADiskChange() throws Exception {
+        readThreeMessages();
+        replaceThemBySix();
+        assertThatThrownBy(() -> done(reader.fetch(1, 10))).hasMessageContaining("offsets have changed");
+        await("the rejected fetch restarts the reader")
+                .atMost(20, SECONDS)
+                .until(() -> reader.window().end() == 6);
+        assertThat(done(reader.fetch(0, 10)).messages()).hasSize(6);
+        assertThat(done(reader.locate(broker.positionOf(200)))).isEqualTo(2);
+    }
+
+    @Test
+    void doesNotRepeatMessagesThatAShortenedCommitLogKept() throws Exception {
+        cluster.listen(restartingTheReader());
+        readThreeMessages();
+        queue = List.of(99_000L, 99_150L, 99_250L, 99_350L); // the log was cut at 99,100
+        server.endsAt(99_100);
+        done(cluster.commitLogs().refresh(broker));
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 4);
+        assertThat(reader.window().first()).isEqualTo(1);
+    }
+
+    @Test
+    void aCheckDuringAnotherIsNotLost() {
+        AtomicBoolean first = new AtomicBoolean(true);
+        server.answers(RequestCode.GET_MAX_OFFSET, request -> {
+            RemotingCommand answer = end(request);
+            if (first.getAndSet(false)) {
+                queue = List.of(99_000L);
+                reader.check();
+            }
+            return answer;
+        });
+        reader.check();
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
+    }
+
+    @Test
+    void readsWhatAReturningSubscriberMissed() {
+        queue = List.of(99_000L, 99_100L, 99_200L);
+        subscribed.add(returning(99_100));
+        subscribed.readMissed(broker, calls);
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 3);
+        assertThat(reader.window().first()).isEqualTo(1);
+    }
+
+    @Test
+    void aReturningSubscriberThatMissedNothingGetsNoReader() throws Exception {
+        queue = List.of(99_000L, 99_100L, 99_200L);
+        subscribed.add(returning(99_201));
+        subscribed.readMissed(broker, calls);
+        assertThat(done(calls.locate(broker.positionOf(99_201))).isAtEnd())
+                .as("the later of two searches")
+                .isTrue();
+        assertThat(subscribed.readers()).isEmpty();
+    }
+
+    @Test
+    void aNewSubscriberOfAnIdleQueueNeedsNoSearch() throws Exception {
+        holds = false;
+        readThreeMessages();
+        await("the reader drops its messages")
+                .atMost(20, SECONDS)
+                .until(() -> reader.window().size() == 0);
+        long searches = searches();
+        assertThat(done(reader.locate(broker.positionOf(99_201)))).isEqualTo(3);
+        assertThat(searches()).isEqualTo(searches);
+        assertThat(done(reader.locate(broker.positionOf(99_200)))).isEqualTo(2);
+        assertThat(searches()).isEqualTo(searches + 1);
+    }
+
+    private long searches() {
+        return server.asked().stream()
+                .filter(code -> code == RequestCode.GET_MAX_OFFSET)
+                .count();
+    }
+
+    private SubscribedQueue.Subscriber returning(long position) {
+        StartPoint from = new StartPoint(Map.of(broker.name(), broker.positionOf(position)));
+        return new SubscribedQueue.Subscriber(from, true, shared -> {}, Runnable::run);
+    }
+
+    private void readThreeMessages() {
+        queue = List.of(99_000L, 99_100L, 99_200L);
+        reader.onArrival(ArrivalListener.UNKNOWN, null);
+        await().atMost(20, SECONDS)
+                .until(() -> pulledFrom == 3 && reader.window().end() == 3);
+    }
+
+    private void replaceThemBySix() throws Exception {
+        queue = List.of(0L, 100L, 200L, 300L, 400L, 500L);
+        server.endsAt(600);
+        done(cluster.commitLogs().refresh(broker));
+        assertThat(broker.logGeneration()).isEqualTo(1);
+    }
+
+    private BrokerListener restartingTheReader() {
+        return new BrokerListener() {
+            @Override
+            public void onLoss(Broker lost) {
+                reader.onCommitLogLoss();
+            }
+        };
+    }
+
+    private RemotingCommand end(RemotingCommand request) {
+        RemotingCommand answer = RemotingCommand.createResponseCommand(GetMaxOffsetResponseHeader.class);
+        answer.setCode(ResponseCode.SUCCESS);
+        ((GetMaxOffsetResponseHeader) answer.readCustomHeader()).setOffset((long) queue.size());
+        return answer;
+    }
+
+    /** @return null to hold the pull for ever */
+    private @Nullable RemotingCommand pulled(RemotingCommand request) {
+        try {
+            PullMessageRequestHeader asked = request.decodeCommandCustomHeader(PullMessageRequestHeader.class);
+            List<Long> now = queue;
+            int from = Math.toIntExact(asked.getQueueOffset());
+            pulledFrom = from;
+            if (from == now.size() && holds && asked.getSuspendTimeoutMillis() > 0) {
+                return null;
+            }
+            int to = Math.min(now.size(), from + asked.getMaxMsgNums());
+            RemotingCommand answer = RemotingCommand.createResponseCommand(PullMessageResponseHeader.class);
+            PullMessageResponseHeader header = (PullMessageResponseHeader) answer.readCustomHeader();
+            header.setMinOffset(0L);
+            header.setMaxOffset((long) now.size());
+            header.setSuggestWhichBrokerId(0L);
+            if (from > now.size()) {
+                answer.setCode(ResponseCode.PULL_OFFSET_MOVED);
+                header.setNextBeginOffset((long) now.size());
+            } else {
+                answer.setCode(from == to ? ResponseCode.PULL_NOT_FOUND : ResponseCode.SUCCESS);
+                header.setNextBeginOffset((long) to);
+                ByteArrayOutputStream body = new ByteArrayOutputStream();
+                for (int i = from; i < to; i++) {
+                    body.write(stored(i, now.get(i)));
+                }
+                answer.setBody(body.toByteArray());
+            }
+            return answer;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static byte[] stored(long offset, long commitLogOffset) throws Exception {
+        MessageExt message = new MessageExt();
+        message.setTopic("t");
+        message.setBody(new byte[] {1});
+        message.setQueueOffset(offset);
+        message.setCommitLogOffset(commitLogOffset);
+        message.putUserProperty("INNER_MULTI_DISPATCH", QUEUE.value());
+        message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
+        message.setStoreHost(new InetSocketAddress("127.0.0.1", 1));
+        return MessageDecoder.encode(message, false);
+    }
+
+    private static <T> T done(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(20, SECONDS);
+    }
+}

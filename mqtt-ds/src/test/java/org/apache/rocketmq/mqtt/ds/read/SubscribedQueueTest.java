@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class SubscribedQueueTest {
+
+    private static final QueueName QUEUE = new QueueName("%LMQ%a");
+    private static final long FIRST_MARK = 700;
+
+    private final Broker broker = Brokers.knownTo(FIRST_MARK);
+    private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+    private final LmqMeters meters = new LmqMeters(new CountingMeters());
+    private final SubscribedQueue queue = new SubscribedQueue(QUEUE, this::createReader);
+    private long start = -1;
+
+    @AfterEach
+    void close() {
+        scheduler.close();
+    }
+
+    @Test
+    void aResumedSubscriberReadsAllMessagesOfANewBroker() {
+        queue.add(subscriber(StartPoint.EARLIEST, true));
+        SharedQueueReader reader = readerAfterAnArrival();
+        assertThat(start).isZero();
+        assertThat(reader.defaultStart()).isZero();
+    }
+
+    @Test
+    void aNewSubscriberSkipsWhatANewBrokerAlreadyHad() {
+        queue.add(subscriber(StartPoint.EARLIEST, false));
+        SharedQueueReader reader = readerAfterAnArrival();
+        assertThat(start).isEqualTo(FIRST_MARK);
+        assertThat(reader.defaultStart()).isEqualTo(FIRST_MARK);
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), true));
+        assertThat(reader.defaultStart()).isEqualTo(FIRST_MARK);
+        queue.add(subscriber(StartPoint.EARLIEST, true));
+        assertThat(reader.defaultStart()).isZero();
+    }
+
+    @Test
+    void theReaderStartsAtTheEarliestPositionOfAllSubscribers() {
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), true));
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 800L)), false));
+        readerAfterAnArrival();
+        assertThat(start).isEqualTo(800);
+    }
+
+    @Test
+    void anArrivalBeforeTheFirstSubscriberOpensNoReader() {
+        assertThat(queue.onArrival(broker, 900, null))
+                .as("nothing reads the message")
+                .isFalse();
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 800L)), false));
+        readerAfterAnArrival();
+        assertThat(start).isEqualTo(800);
+    }
+
+    @Test
+    void aReaderDoesNotWaitForAMessageBeforeItsStart() {
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), false));
+        assertThat(queue.onArrival(broker, 850, null)).isTrue();
+        assertThat(readerAfterAnArrival().latestArrival()).isEqualTo(ArrivalListener.UNKNOWN);
+    }
+
+    @Test
+    void aSubscriberThatComesWhileTheReaderStartsLearnsOfOlderMessages() {
+        queue.add(subscriber(new StartPoint(Map.of(broker.name(), 900L)), false));
+        SharedQueueReader reader = readerAfterAnArrival();
+        List<SharedQueue> signalled = new ArrayList<>();
+        StartPoint older = new StartPoint(Map.of(broker.name(), 800L));
+        queue.add(new SubscribedQueue.Subscriber(older, false, signalled::add, Runnable::run));
+        queue.signalOlder(reader, start);
+        assertThat(signalled).isEqualTo(List.of(reader));
+    }
+
+    @Test
+    void theNextSubscriberLearnsOfArrivalsThatAClosedQueueReceived() {
+        SubscribedQueue.Subscriber leaving = subscriber(StartPoint.EARLIEST, false);
+        EarlyArrivals arrivals = new EarlyArrivals();
+        queue.add(leaving);
+        assertThat(queue.onArrival(broker, 900, null)).isTrue();
+
+        assertThat(queue.remove(leaving, arrivals)).isTrue();
+
+        assertThat(arrivals.since(QUEUE, StartPoint.EARLIEST)).isEqualTo(Map.of(broker, 900L));
+        assertThat(queue.onArrival(broker, 901, null))
+                .as("nothing reads the message")
+                .isFalse();
+        assertThat(queue.add(leaving)).isFalse();
+        assertThat(queue.remove(leaving, arrivals)).as("removed before").isFalse();
+    }
+
+    private SharedQueueReader readerAfterAnArrival() {
+        assertThat(queue.onArrival(broker, ArrivalListener.UNKNOWN, null)).isTrue();
+        return Objects.requireNonNull(queue.readers().get(broker));
+    }
+
+    private SharedQueueReader createReader(SubscribedQueue subscribed, Broker at, long from) {
+        start = from;
+        return new SharedQueueReader(
+                subscribed,
+                new QueueReader(
+                        Brokers.silent(),
+                        QueueAddress.ofLightQueue(at, QUEUE.value()),
+                        meters,
+                        new OffsetFillers(Brokers.silent(), "MQTT_DISPATCH", new CountingMeters().counter("fillers")),
+                        new RecentBursts()),
+                from,
+                new QueueReaderContext(
+                        scheduler,
+                        0,
+                        new QueueWindow.Memory(1),
+                        meters,
+                        asked -> CompletableFuture.completedStage(null),
+                        (queue, broker, position) -> {}));
+    }
+
+    private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {
+        return new SubscribedQueue.Subscriber(from, resumed, shared -> {}, Runnable::run);
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.junit.jupiter.api.Test;
+
+/** The cluster is not connected: all sends fail and are retried. */
+final class OrderedSenderTest {
+
+    private static final OrderedSender.Key KEY = new OrderedSender.Key("parent", new TopicName("parent/x"), null);
+
+    private final CountingMeters meters = new CountingMeters();
+    private final DelayedTasks delayed = new DelayedTasks();
+    private final ConcurrentMap<OrderedSender.Key, OrderedSender> senders = new ConcurrentHashMap<>();
+    private final OrderedSender sender = new OrderedSender(KEY, context());
+
+    @Test
+    void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {
+        long buckets = IntStream.range(1000, 2000)
+                .mapToObj(id -> new OrderedSender.Key("plant", new TopicName("plant/" + id), new ClientId("pump" + id)))
+                .map(key -> key.hashCode() & 15)
+                .distinct()
+                .count();
+
+        assertThat(buckets).isEqualTo(16);
+    }
+
+    @Test
+    void doesNotSendALateMessage() {
+        senders.put(KEY, sender);
+        Outgoing late = message(0);
+        assertThat(sender.add(late)).isTrue();
+        assertThatThrownBy(late.stored::join).hasMessageContaining("not sent in time");
+        assertThat(meters.count("mqtt_store_retries")).isZero();
+        assertThat(senders).isEmpty();
+    }
+
+    @Test
+    void doesNotRetryAMessageThatBecameLate() {
+        Outgoing first = message(SECONDS.toNanos(2));
+        Outgoing behind = message(0);
+        assertThat(sender.add(first)).isTrue();
+        assertThat(sender.add(behind)).isTrue();
+        await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
+        await().atMost(20, SECONDS).until(first::isLate);
+        delayed.run();
+        assertThatThrownBy(first.stored::join).hasMessageContaining("not sent in time");
+        assertThatThrownBy(behind.stored::join).hasMessageContaining("not sent in time");
+        assertThat(meters.count("mqtt_store_retries")).isEqualTo(1);
+    }
+
+    @Test
+    void dropsTheMessagesQueuedAfterALateOne_MQTT_4_6_0_5() {
+        Outgoing first = message(SECONDS.toNanos(1));
+        Outgoing behind = message(SECONDS.toNanos(60));
+        Outgoing atMostOnce = message(SECONDS.toNanos(60), true);
+        List.of(first, behind, atMostOnce).forEach(sender::add);
+        await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
+        await().atMost(20, SECONDS).until(first::isLate);
+        delayed.run();
+        assertThatThrownBy(first.stored::join).hasMessageContaining("not sent in time");
+        assertThatThrownBy(behind.stored::join).hasMessageContaining("not sent in time");
+        assertThat(atMostOnce.stored).isNotDone();
+    }
+
+    private static Outgoing message(long inNanos) {
+        return message(inNanos, false);
+    }
+
+    private static Outgoing message(long inNanos, boolean atMostOnce) {
+        return new Outgoing(Map.of(), new byte[0], null, atMostOnce, 0, System.nanoTime() + inNanos);
+    }
+
+    private SendContext context() {
+        Cluster cluster = new Cluster(
+                List.of("127.0.0.1:1"), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), delayed, meters);
+        BrokerCalls calls = Brokers.silent();
+        return new SendContext(
+                senders,
+                new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
+                calls,
+                new BatchSender(calls.sends(), 1_000),
+                new DuplicateCheck(calls, broker -> CompletableFuture.completedStage(null), delayed, meters),
+                List::of,
+                BrokerChoice.FIRST_LEVEL,
+                delayed,
+                new PauseDetector(),
+                1_000,
+                new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),
+                new SendResultLog(meters, System::nanoTime),
+                null);
+    }
+}
