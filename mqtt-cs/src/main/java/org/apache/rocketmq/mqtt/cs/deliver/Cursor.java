@@ -310,9 +310,13 @@ final class Cursor {
         return state == State.READING;
     }
 
-    /** Fetches as many messages as the session can probably send at once. */
+    /**
+     * Fetches as many messages as the session can probably send at once, or more while there is memory to keep them: a
+     * session stops for each request, and its window often has room for only one message.
+     */
     void fetch(int maxCount, long maxBytes) {
-        int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, maxCount), maxBytes / lastMessageSize));
+        int wanted = loop.slices.hasRoomFor((long) MAX_PER_FETCH * lastMessageSize) ? MAX_PER_FETCH : maxCount;
+        int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, wanted), maxBytes / lastMessageSize));
         request(() -> queue.fetch(offset, count), this::fetched, State.LOCATED);
     }
 

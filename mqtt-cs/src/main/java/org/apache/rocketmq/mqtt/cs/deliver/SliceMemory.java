@@ -11,6 +11,11 @@ final class SliceMemory {
 
     private long used;
 
+    /** Keeps half of the limit for messages that are being fetched. */
+    boolean hasRoomFor(long bytes) {
+        return used + bytes <= LIMIT / 2;
+    }
+
     /** @return false if there is no room */
     boolean reserve(long bytes) {
         boolean fits = used + bytes <= LIMIT;
