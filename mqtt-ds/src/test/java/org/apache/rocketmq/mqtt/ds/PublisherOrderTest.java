@@ -140,7 +140,8 @@ final class PublisherOrderTest {
     @Test
     void offersTheMessagesOfABurstFromMemoryAtEveryGateway() throws Exception {
         PublishHistory history = new PublishHistory();
-        try (Subscriber here = a.subscribe(parent + "/3");
+        try (Subscriber ofFirst = a.subscribe(parent + "/0");
+                Subscriber here = a.subscribe(parent + "/3");
                 Subscriber there = b.subscribe(parent + "/4")) {
             // The first messages to a topic are read from the broker, and so are those that a pull finds first.
             await().atMost(20, SECONDS).until(() -> {
@@ -153,6 +154,7 @@ final class PublisherOrderTest {
             assertThat(here.early()).containsOnly("3");
             assertThat(there.early()).containsOnly("4");
             awaitPayloads(there, Collections.nCopies((int) references(), "4"));
+            awaitPayloads(ofFirst, Collections.nCopies((int) references(), "0"));
         }
     }
 
@@ -274,6 +276,26 @@ final class PublisherOrderTest {
             done(publishOnce(2, true, () -> true));
             done(publish(4));
             awaitPayloads(subscriber, numbers(5));
+        }
+    }
+
+    @Test
+    void aMessageNamesTheEarlierOnesThatAnotherGatewayHasNotConfirmed_MQTT_4_6_0_5() throws Exception {
+        try (Subscriber first = b.subscribe(parent + "/1")) {
+            // The notice of message 1 goes to a gateway that does not answer, so b learns of it only from message 2.
+            a.routes.removeElsewhere(new TopicFilter(parent + "/1"), "b");
+            a.routes.addElsewhere(new TopicFilter(parent + "/1"), "mute");
+            GATEWAYS.cluster().join("mute");
+            GATEWAYS.cluster().cut("a", "mute");
+            try (Subscriber second = b.subscribe(parent + "/2")) {
+                done(publish(1));
+                done(publish(2));
+
+                awaitPayloads(second, List.of("2"));
+                await().atMost(20, SECONDS).until(() -> first.payloads().equals(List.of("1")));
+            }
+        } finally {
+            GATEWAYS.cluster().kill("mute");
         }
     }
 

@@ -25,8 +25,8 @@ final class UnreadMessagesTest {
     @Test
     void tellsWhereToReadAMessageOfABurstAgain() {
         Message message = new Message(new TopicName("a"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
-        unread.announce(1, new Content(message, 9), Long.MAX_VALUE);
-        unread.readTo(1);
+        unread.announce(50, new Content(message, 9), Long.MAX_VALUE);
+        unread.readTo(50);
 
         unread.announce(105, new Content(message, 9, 5), Long.MAX_VALUE);
 

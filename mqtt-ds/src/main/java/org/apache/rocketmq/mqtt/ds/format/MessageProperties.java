@@ -61,6 +61,9 @@ public final class MessageProperties {
     /** Marks a {@link Reference}: the number of its messages. */
     static final String REFERENCE_SIZE = "mqttReferenceSize";
 
+    /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
+    static final String EARLIER = "mqttEarlier";
+
     /** In a client's retry queue: how often the message was sent to the client before. */
     public static final String ATTEMPTS = "retryTimes";
 

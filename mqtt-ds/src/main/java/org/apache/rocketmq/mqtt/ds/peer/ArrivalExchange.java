@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
+import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.jspecify.annotations.Nullable;
@@ -163,6 +167,30 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             }
         }
         return all;
+    }
+
+    @Override
+    public List<EarlierMessage> unconfirmed(Collection<QueueName> queues) {
+        Set<String> unreachable = new HashSet<>(0);
+        outboxes.forEach((node, outbox) -> {
+            if (outbox.hasDelays()) {
+                unreachable.add(node);
+            }
+        });
+        if (unreachable.isEmpty()) {
+            return List.of();
+        }
+        List<EarlierMessage> messages = new ArrayList<>();
+        for (QueueName queue : queues) {
+            Set<String> readers = new HashSet<>();
+            interested.of(queue, readers::add);
+            if (!Collections.disjoint(readers, unreachable)) {
+                recent.of(queue, System.nanoTime()).stream()
+                        .filter(notice -> notice.position() != UNKNOWN)
+                        .forEach(notice -> messages.add(new EarlierMessage(queue, notice.broker(), notice.position())));
+            }
+        }
+        return messages;
     }
 
     @Override

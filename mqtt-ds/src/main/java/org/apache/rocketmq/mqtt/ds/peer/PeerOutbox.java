@@ -38,6 +38,9 @@ final class PeerOutbox {
     private volatile boolean takesMessages;
     private volatile boolean closed;
 
+    /** Whether notices have gone through the light queue since the link last answered. */
+    private volatile boolean hasDelays;
+
     /** Counters for all nodes. The other node finds dropped notices with its {@code MissedMessageSweep}. */
     record SentNotices(Meters.Counter requests, Meters.Counter byLink, Meters.Counter byTopic, Meters.Counter dropped) {
 
@@ -103,8 +106,14 @@ final class PeerOutbox {
         return link.whenAnswered();
     }
 
+    /** Whether the latest notices may not have reached the gateway, although nobody waits for them. */
+    boolean hasDelays() {
+        return hasDelays;
+    }
+
     /** Takes longer, so that later notices over the link could overtake this one: they need a new stream. */
     private void sendThroughQueue(ArrivalNotice notice) {
+        hasDelays = true;
         topic.offer(notice.withoutMessage());
     }
 
@@ -115,6 +124,7 @@ final class PeerOutbox {
                 : peers.ask(node, Service.ARRIVALS, ArrivalNotice.encode(batch.notices()));
         return answered.whenComplete((answer, fault) -> {
             if (fault == null) {
+                hasDelays = false;
                 sent.byLink().add(batch.notices().size());
             } else {
                 LOG.debug(

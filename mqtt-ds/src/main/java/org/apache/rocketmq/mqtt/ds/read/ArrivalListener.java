@@ -2,10 +2,12 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Is told that a message arrived in a light queue; the broker may not have indexed it yet. Must not block. */
@@ -34,6 +36,11 @@ public interface ArrivalListener {
      */
     default @Nullable CompletionStage<Void> whenKnownToPeers(Collection<QueueName> queues) {
         return null;
+    }
+
+    /** The latest message in those of the queues that a gateway reads which does not answer. */
+    default List<EarlierMessage> unconfirmed(Collection<QueueName> queues) {
+        return List.of();
     }
 
     /** Whether all gateways can read a reference in a light queue. */

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.read.QueueReader.ReadResult;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
@@ -359,16 +360,23 @@ final class SharedQueueReader implements SharedQueue {
 
     /**
      * A pull can be faster than the announcement. A session must not get later messages of this queue before it knows that
-     * its other queues have this entry, too.
+     * its other queues have this entry, too, or an {@link EarlierMessage}.
      */
     private void tellOtherQueues(ReadResult result) {
         long announced = monitor.latest();
         Map<String, Long> latest = new HashMap<>();
         for (int i = 0; i < result.messages().size(); i++) {
             StoredMessage entry = result.messages().get(i);
+            for (EarlierMessage earlier :
+                    EarlierMessage.namedBy(result.response().messages().get(i))) {
+                if (earlier.broker().equals(broker())
+                        && !reader.queue().broker().isOfEarlierGeneration(earlier.position())) {
+                    latest.merge(earlier.queue().value(), earlier.position(), Math::max);
+                }
+            }
             if (result.unannounced().contains(i) || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
                 MessageCodec.indexedQueues(result.response().messages().get(i))
-                        .forEach(name -> latest.put(name, entry.commitLogOffset()));
+                        .forEach(name -> latest.merge(name, entry.commitLogOffset(), Math::max));
             }
         }
         latest.remove(name().value());

@@ -151,6 +151,8 @@ final class BurstWriter {
         String key = Reference.keyOf(id);
         Outgoing reference = senders.outgoing(new Reference(id, targets, bits).encode(), new Once(key, false, permit));
         reference.bindTo(broker);
+        senders.unconfirmed()
+                .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(new OrderedSender.Key(Reference.topicOf(id), new TopicName(key), null), reference)
                 .handle((stored, fault) -> {
                     if (fault == null) {

@@ -84,7 +84,7 @@ public final class LmqMessageStore implements MessageStore {
                         directories.topics()::isCompacted, cluster.calls()::queueExists, System::nanoTime, meters),
                 new SendResultLog(meters, System::nanoTime),
                 settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null);
-        this.senders = new Senders(context, settings, cluster, arrivals);
+        this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.storeLatency = meters.timer("mqtt_store_latency");
@@ -224,7 +224,7 @@ public final class LmqMessageStore implements MessageStore {
 
     private PublisherSequence sequenceOf(ClientId publisher) {
         return sequences.computeIfAbsent(
-                publisher, key -> new PublisherSequence(senders, bursts, ended -> sequences.remove(key, ended)));
+                publisher, key -> new PublisherSequence(key, senders, bursts, ended -> sequences.remove(key, ended)));
     }
 
     /** Keeps only the order of the message's topic. */

@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class PublisherSequence {
 
     private static final long MOST_BYTES_IN_BURST = 256 << 10;
 
+    private final ClientId publisher;
     private final Senders senders;
     private final BurstWriter bursts;
     private final Consumer<PublisherSequence> onEnd;
@@ -50,7 +53,8 @@ final class PublisherSequence {
     private boolean running;
     private boolean ended;
 
-    PublisherSequence(Senders senders, BurstWriter bursts, Consumer<PublisherSequence> onEnd) {
+    PublisherSequence(ClientId publisher, Senders senders, BurstWriter bursts, Consumer<PublisherSequence> onEnd) {
+        this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;
         this.onEnd = onEnd;
@@ -165,26 +169,40 @@ final class PublisherSequence {
                 });
     }
 
-    /** @param fault of a message that the client sends again; the waiting ones must not overtake it [MQTT-4.6.0-5] */
+    /**
+     * @param fault of a message that the client sends again on its next connection. The waiting ones must not overtake it,
+     *     and those of QoS 0 must not follow the messages of that connection [MQTT-4.6.0-5]
+     */
     private void stored(Collection<QueueName> queues, @Nullable Throwable fault) {
         CompletionStage<Void> known = senders.arrivals().whenKnownToPeers(queues);
+        if (known == null) {
+            noteUnconfirmed(queues);
+        }
         List<Publication> dropped = List.of();
         synchronized (this) {
             storing--;
             knownToPeers = known == null ? knownToPeers : known;
             if (fault != null) {
-                dropped = waiting.stream().filter(each -> !each.isAtMostOnce()).toList();
-                waiting.removeIf(each -> !each.isAtMostOnce());
+                dropped = List.copyOf(waiting);
+                waiting.clear();
             }
         }
         dropped.forEach(each -> each.finish(fault));
         if (known != null) {
-            known.thenRun(() -> peersKnow(known));
+            known.thenRun(() -> peersAnswered(known, queues));
         }
         run();
     }
 
-    private void peersKnow(CompletionStage<Void> known) {
+    private void noteUnconfirmed(Collection<QueueName> queues) {
+        List<EarlierMessage> unconfirmed = senders.arrivals().unconfirmed(queues);
+        if (!unconfirmed.isEmpty()) {
+            senders.unconfirmed().add(publisher, unconfirmed);
+        }
+    }
+
+    private void peersAnswered(CompletionStage<Void> known, Collection<QueueName> queues) {
+        noteUnconfirmed(queues);
         synchronized (this) {
             knownToPeers = knownToPeers == known ? null : knownToPeers;
         }

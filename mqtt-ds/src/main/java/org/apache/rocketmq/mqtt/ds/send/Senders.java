@@ -22,7 +22,12 @@ import org.apache.rocketmq.mqtt.ds.send.Publication.Send;
 import org.jspecify.annotations.Nullable;
 
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
-record Senders(SendContext context, SendSettings settings, Cluster cluster, ArrivalListener arrivals) {
+record Senders(
+        SendContext context,
+        SendSettings settings,
+        Cluster cluster,
+        ArrivalListener arrivals,
+        UnconfirmedMessages unconfirmed) {
 
     /** Bytes of a message that subscribers get from memory. Larger ones are read when a subscriber can take them. */
     private static final int MAX_IN_MEMORY = 64 << 10;
@@ -93,6 +98,9 @@ record Senders(SendContext context, SendSettings settings, Cluster cluster, Arri
 
     /** Stores and announces one RocketMQ message for a publication. */
     CompletionStage<Stored> store(Publication publication, Send send) {
+        if (!send.queues().isEmpty()) {
+            unconfirmed.addTo(send.outgoing(), publication.message().publisher());
+        }
         return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
             // A subscriber could get an earlier copy after later messages.
             boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
