@@ -8,11 +8,12 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Counts events that clients cause, and logs them. Each kind of event has its own {@link LogSuppressor}, so that clients
+ * Counts events that clients cause, and logs them. Each kind of event has its own {@link LogThrottle}, so that clients
  * cannot fill the disk; suppressed events are logged at level DEBUG. Thread-safe after the kinds are added.
  */
 public final class EventLog {
@@ -22,7 +23,7 @@ public final class EventLog {
     private final LongSupplier nanoClock;
     private final Map<Enum<?>, Event> events = new HashMap<>();
 
-    private record Event(Counter counter, LogSuppressor suppressor) {}
+    private record Event(Counter counter, LogThrottle throttle) {}
 
     public EventLog(Logger log, Level level, LongSupplier nanoClock) {
         this.log = log;
@@ -34,7 +35,7 @@ public final class EventLog {
     public <K extends Enum<K>> EventLog with(Class<K> kinds, Function<String, Counter> counters) {
         for (K kind : kinds.getEnumConstants()) {
             Counter counter = counters.apply(kind.name().toLowerCase(Locale.ROOT));
-            events.put(kind, new Event(counter, new LogSuppressor()));
+            events.put(kind, new Event(counter, LogThrottle.everyTenSeconds(nanoClock)));
         }
         return this;
     }
@@ -47,8 +48,8 @@ public final class EventLog {
     public void add(Enum<?> kind, String text) {
         Event event = event(kind);
         event.counter.increment();
-        if (event.suppressor.isDue(nanoClock.getAsLong())) {
-            log.atLevel(level).log("{}; {} others since the last such line", text, event.suppressor.suppressed());
+        if (event.throttle.isDue()) {
+            log.atLevel(level).log("{}; {} others since the last such line", text, event.throttle.suppressed());
         } else {
             log.debug(text);
         }

@@ -14,9 +14,9 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.EventLog;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +37,7 @@ public final class Permissions {
     private final ClientEvents clientEvents;
     private final EventLog events;
     private final Counter authorizerFailures;
-    private final LogSuppressor authorizerLog = new LogSuppressor();
+    private final LogThrottle authorizerLog = LogThrottle.everyTenSeconds(System::nanoTime);
 
     /** What the authorizer denied. */
     private enum Action {
@@ -169,7 +169,7 @@ public final class Permissions {
 
     private boolean authorizerFailed(Person person, RuntimeException fault) {
         authorizerFailures.increment();
-        if (authorizerLog.isDue(System.nanoTime())) {
+        if (authorizerLog.isDue()) {
             String client = LogText.of(person.client().value());
             LOG.error("client={} denied: the authorizer failed", client, fault);
         }

@@ -10,10 +10,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Continue;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +46,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         private final String name;
         private final Authenticator authenticator;
         private final Map<String, Counter> counters;
-        private final LogSuppressor suppressor = new LogSuppressor();
+        private final LogThrottle throttle = LogThrottle.everyTenSeconds(System::nanoTime);
 
         Link(String name, Authenticator authenticator, Meters meters) {
             this.name = name;
@@ -98,7 +100,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
             // the authenticators of the gateway log their GatewayExceptions themselves
             if (fault != null
                     && !(PortCall.causeOf(fault) instanceof GatewayException)
-                    && suppressor.isDue(System.nanoTime())) {
+                    && throttle.isDue()) {
                 LOG.error("authenticator={} failed: clients are refused", name, fault);
             }
         }

@@ -15,12 +15,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.port.Meters.Timer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,8 +49,8 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private final Counter hits;
     private final Timer duration;
     private final AtomicBoolean failing = new AtomicBoolean();
-    private final LogSuppressor failures = new LogSuppressor();
-    private final LogSuppressor recoveries = new LogSuppressor();
+    private final LogThrottle failures = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle recoveries = LogThrottle.everyTenSeconds(System::nanoTime);
 
     /** @throws GatewayException FATAL if the token cannot be sent */
     public HttpAuthenticator(HttpAuthSettings settings, Meters meters) {
@@ -154,11 +155,11 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private void log(@Nullable Throwable fault) {
         if (fault != null) {
             failing.set(true);
-            if (failures.isDue(System.nanoTime())) {
+            if (failures.isDue()) {
                 String reason = GatewayException.of(fault).getMessage();
                 LOG.error("{} fails: {}; clients are refused", settings.url(), reason);
             }
-        } else if (failing.get() && recoveries.isDue(System.nanoTime()) && failing.compareAndSet(true, false)) {
+        } else if (failing.get() && recoveries.isDue() && failing.compareAndSet(true, false)) {
             LOG.warn("{} answers again", settings.url());
         }
     }

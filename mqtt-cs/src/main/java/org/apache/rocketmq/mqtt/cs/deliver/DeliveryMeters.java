@@ -6,8 +6,8 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.Gauge;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
 
 /** Metrics of the delivery to clients, created once for the gateway. */
 public final class DeliveryMeters {
@@ -26,7 +26,7 @@ public final class DeliveryMeters {
     final Counter windowsFull;
     final Counter cursorResets;
     final Counter orderGivenUp;
-    final LogSuppressor orderGivenUpLog = new LogSuppressor();
+    final LogThrottle orderGivenUpLog = LogThrottle.everyTenSeconds(System::nanoTime);
     final Counter readRetries;
     final Counter unexpectedAcks;
     final Counter retainedDelivered;

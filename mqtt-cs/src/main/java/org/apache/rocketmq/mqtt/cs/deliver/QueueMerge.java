@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -236,8 +236,8 @@ final class QueueMerge extends MessageSource {
 
     private void reportGivenUp(QueueDelivery queue) {
         session.loop.meters.orderGivenUp.increment();
-        LogSuppressor log = session.loop.meters.orderGivenUpLog;
-        if (log.isDue(System.nanoTime())) {
+        LogThrottle log = session.loop.meters.orderGivenUpLog;
+        if (log.isDue()) {
             LOG.warn(
                     "queue={} broker={} suppressed={} cannot be read for {} s: later messages of other queues overtake it",
                     queue.queue(),

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +13,7 @@ final class AcceptFailureLogger extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptFailureLogger.class);
 
     private final String listener;
-    private final LogSuppressor suppressor = new LogSuppressor();
+    private final LogThrottle throttle = LogThrottle.everyTenSeconds(System::nanoTime);
 
     AcceptFailureLogger(String listener) {
         this.listener = listener;
@@ -21,7 +21,7 @@ final class AcceptFailureLogger extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (suppressor.isDue(System.nanoTime())) {
+        if (throttle.isDue()) {
             LOG.warn(
                     "listener={} cannot accept connections now: {} (if there are too many open files, raise ulimit -n, or LimitNOFILE in a systemd unit)",
                     listener,

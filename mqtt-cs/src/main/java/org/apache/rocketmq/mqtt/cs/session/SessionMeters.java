@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.cs.Gauge;
-import org.apache.rocketmq.mqtt.cs.LogSuppressor;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.slf4j.Logger;
@@ -34,10 +34,10 @@ public final class SessionMeters {
     final Counter subscriptionsRefused;
     final Counter subscriptionsFailed;
     final Counter acks;
-    private final LogSuppressor tooLarge = new LogSuppressor();
-    private final LogSuppressor unstored = new LogSuppressor();
-    private final LogSuppressor delayed = new LogSuppressor();
-    private final LogSuppressor unsubscribed = new LogSuppressor();
+    private final LogThrottle tooLarge = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle unstored = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle delayed = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle unsubscribed = LogThrottle.everyTenSeconds(System::nanoTime);
     private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
@@ -74,7 +74,7 @@ public final class SessionMeters {
     /** Counts a protocol violation. Logs packets that are too large, because clients may send them again and again. */
     public void violated(Fault fault, String client, String address) {
         Objects.requireNonNull(faults.get(fault.kind())).increment();
-        if (fault.kind() == Fault.Kind.TOO_LARGE && tooLarge.isDue(System.nanoTime())) {
+        if (fault.kind() == Fault.Kind.TOO_LARGE && tooLarge.isDue()) {
             LOG.info(
                     "client={} remote={} connection closed: {}; {} others since the last such line",
                     LogText.of(client),
@@ -94,20 +94,20 @@ public final class SessionMeters {
         warn(unsubscribed, client, filter, "not subscribed: " + cause);
     }
 
-    private static void warn(LogSuppressor suppressor, ClientId client, TopicFilter filter, String text) {
-        if (suppressor.isDue(System.nanoTime())) {
+    private static void warn(LogThrottle throttle, ClientId client, TopicFilter filter, String text) {
+        if (throttle.isDue()) {
             LOG.warn(
                     "client={} filter={} {}; {} others since the last such line",
                     LogText.of(client.value()),
                     LogText.of(filter.value()),
                     text,
-                    suppressor.suppressed());
+                    throttle.suppressed());
         }
     }
 
     void notStored(Message message, Throwable fault) {
         storeFailed.increment();
-        if (unstored.isDue(System.nanoTime())) {
+        if (unstored.isDue()) {
             LOG.warn(
                     "client={} topic={} size={} not stored: {}; {} others since the last such line",
                     LogText.of(String.valueOf(message.publisher())),
