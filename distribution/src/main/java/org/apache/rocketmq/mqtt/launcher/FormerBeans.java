@@ -83,7 +83,7 @@ final class FormerBeans implements BeanFactoryPostProcessor {
                         ports.meters(),
                         ports.peers(),
                         ports.nodes(),
-                        ports.stalls(),
+                        ports.pauses(),
                         beans.getBean(Bans.class),
                         events,
                         beans.getBean(History.class),

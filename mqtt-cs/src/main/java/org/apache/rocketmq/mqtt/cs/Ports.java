@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 /**
  * The interfaces through which the MQTT server reaches RocketMQ, the metadata and the other nodes.
  *
- * @param stalls detects pauses of this process; the MQTT server calls its {@code tick}
+ * @param pauses detects pauses of this process; the MQTT server calls its {@code tick}
  */
 public record Ports(
         MessageStore store,
@@ -39,7 +39,7 @@ public record Ports(
         Meters meters,
         Peers peers,
         Nodes nodes,
-        PauseDetector stalls,
+        PauseDetector pauses,
         ClientEvents events,
         Tracer tracer) {
 
@@ -115,6 +115,13 @@ public record Ports(
                 new NoPeers(),
                 new SingleNode("this"),
                 new Stalls());
+    }
+
+    /** @deprecated use {@link #pauses} */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
+    public PauseDetector stalls() {
+        return pauses;
     }
 
     /** Whether a deprecated constructor created these ports. Its caller knows no bans, events or traces. */

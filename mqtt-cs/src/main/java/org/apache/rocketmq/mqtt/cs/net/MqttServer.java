@@ -122,7 +122,7 @@ public final class MqttServer implements AutoCloseable {
     /** The acceptor thread is mostly idle; on a busy thread, a delay would look like a pause of the process. */
     @SuppressWarnings("FutureReturnValueIgnored")
     private void tick(EventExecutor acceptorThread) {
-        acceptorThread.scheduleAtFixedRate(ports.stalls()::tick, 0, PauseDetector.TICK_MILLIS, TimeUnit.MILLISECONDS);
+        acceptorThread.scheduleAtFixedRate(ports.pauses()::tick, 0, PauseDetector.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {

@@ -80,7 +80,7 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public void queueStarted(QueueName queue, StartPoint from) {
-        from.marks().forEach((broker, mark) -> add(new SessionChange.Moved(queue, broker, mark)));
+        from.marks().forEach((broker, logPosition) -> add(new SessionChange.Moved(queue, broker, logPosition)));
     }
 
     @Override
@@ -97,9 +97,9 @@ final class BatchWriter implements SessionWriter {
     private void addSentAhead() {
         if (timer.store.storesSentAhead()) {
             for (QueueProgress one : used) {
-                List<Long> places = one.sentAhead();
-                if (!places.isEmpty()) {
-                    next.add(new SessionChange.SentAhead(one.queue(), one.broker(), places));
+                List<Long> logPositions = one.sentAhead();
+                if (!logPositions.isEmpty()) {
+                    next.add(new SessionChange.SentAhead(one.queue(), one.broker(), logPositions));
                     next.addProgress(one);
                 }
             }

@@ -96,8 +96,8 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
             CallFormat.text(out, ahead.queue().value());
             CallFormat.text(out, ahead.broker());
             out.writeInt(ahead.places().size());
-            for (long place : ahead.places()) {
-                out.writeLong(place);
+            for (long logPosition : ahead.places()) {
+                out.writeLong(logPosition);
             }
         } else if (change instanceof SessionChange.Sent sent) {
             out.writeByte(SENT);
@@ -125,9 +125,9 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
 
     private static void write(DataOutputStream out, StartPoint start) throws IOException {
         out.writeInt(start.marks().size());
-        for (Map.Entry<String, Long> mark : start.marks().entrySet()) {
-            CallFormat.text(out, mark.getKey());
-            out.writeLong(mark.getValue());
+        for (Map.Entry<String, Long> logPosition : start.marks().entrySet()) {
+            CallFormat.text(out, logPosition.getKey());
+            out.writeLong(logPosition.getValue());
         }
     }
 
@@ -192,11 +192,11 @@ record LastChanges(long epoch, List<SessionChange> changes, long disconnected) {
     }
 
     private static StartPoint start(DataInputStream in) throws IOException {
-        Map<String, Long> marks = new HashMap<>();
+        Map<String, Long> logPositions = new HashMap<>();
         for (int left = in.readInt(); left > 0; left--) {
-            marks.put(CallFormat.text(in), in.readLong());
+            logPositions.put(CallFormat.text(in), in.readLong());
         }
-        return new StartPoint(marks);
+        return new StartPoint(logPositions);
     }
 
     private static Delivery delivery(DataInputStream in) throws IOException {

@@ -35,7 +35,7 @@ public record NodeServices(
         PublishStore store = new PublishStore(
                 overload.measure(ports.store()),
                 ports.retained(),
-                ports.stalls(),
+                ports.pauses(),
                 ports.meters(),
                 settings.hasStatistics());
         ConnectionRegistry registry = new ConnectionRegistry();

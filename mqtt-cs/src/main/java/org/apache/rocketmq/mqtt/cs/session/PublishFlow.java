@@ -96,7 +96,7 @@ final class PublishFlow {
         this.meters = node.meters();
         this.store = node.store();
         this.permissions = node.permissions();
-        this.pauses = node.ports().stalls();
+        this.pauses = node.ports().pauses();
         this.tracer = node.ports().tracer();
         this.pubAcks = new AckQueue(connection, PacketType.PUBACK);
         this.pubRecs = new AckQueue(connection, PacketType.PUBREC);

@@ -79,7 +79,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                         .getOrDefault(queue, Map.of())
                         .keySet()
                         .forEach(broker -> changes.add(new SessionChange.SentAhead(queue, broker, List.of())));
-                to.marks().forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark)));
+                to.marks().forEach((broker, logPosition) -> changes.add(new SessionChange.Moved(queue, broker, logPosition)));
             }
         });
         for (Delivery delivery : state.inflight()) {

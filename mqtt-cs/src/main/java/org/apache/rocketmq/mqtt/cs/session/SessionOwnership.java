@@ -172,7 +172,7 @@ public final class SessionOwnership {
         for (QueueName queue : state.after(changes).positions().keySet()) { // the direct queue and the retry queue
             queues.recentPoint()
                     .marks()
-                    .forEach((broker, mark) -> changes.add(new SessionChange.Moved(queue, broker, mark)));
+                    .forEach((broker, logPosition) -> changes.add(new SessionChange.Moved(queue, broker, logPosition)));
         }
         return new Owned(
                 new Claimed(

@@ -30,7 +30,7 @@ final class UnwrittenChanges {
     private static final long MAX_KEPT_BYTES = 32 << 20;
     private static final int BYTES_PER_CLAIM = 400;
     private static final int BYTES_PER_CHANGE = 80;
-    private static final int BYTES_PER_PLACE = 24;
+    private static final int BYTES_PER_LOG_POSITION = 24;
 
     private final Duration keptFor;
     private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim =
@@ -100,7 +100,7 @@ final class UnwrittenChanges {
 
     private static long bytesOf(SessionChange change) {
         if (change instanceof SessionChange.SentAhead ahead) {
-            return BYTES_PER_CHANGE + (long) BYTES_PER_PLACE * ahead.places().size();
+            return BYTES_PER_CHANGE + (long) BYTES_PER_LOG_POSITION * ahead.places().size();
         }
         return change instanceof SessionChange.Sent sent && sent.delivery().source() instanceof Delivery.Held held
                 ? BYTES_PER_CHANGE + held.message().weight()

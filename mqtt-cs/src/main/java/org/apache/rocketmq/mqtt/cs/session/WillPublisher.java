@@ -56,7 +56,7 @@ public final class WillPublisher {
         this.store = store;
         this.due = ports.wills();
         this.nodes = ports.nodes();
-        this.pauses = ports.stalls();
+        this.pauses = ports.pauses();
         this.pendingWrites = pendingWrites;
         this.refused = refused;
     }

@@ -60,7 +60,7 @@ final class DistantGroupTest {
                 ports.meters(),
                 new Recorder(ports.peers()),
                 ports.nodes(),
-                ports.stalls(),
+                ports.pauses(),
                 ports.events(),
                 ports.tracer());
     }
