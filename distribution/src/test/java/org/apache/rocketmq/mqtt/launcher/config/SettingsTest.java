@@ -22,6 +22,15 @@ final class SettingsTest {
     private static final Path HOME = Path.of("/home");
     private static final String SECRET = "sixteen-or-more!";
 
+    /** Tests of the MQTT server and plug-ins start from the builder, operators from the keys. */
+    @Test
+    void defaultsOfTheKeysAreThoseOfTheBuilder() {
+        ConnectSettings.Builder builder = ConnectSettings.builder();
+        builder.maxConnections = OpenFiles.ofProcess().connections(builder.maxConnections);
+
+        assertThat(load(Map.of()).connect()).usingRecursiveComparison().isEqualTo(builder.build());
+    }
+
     @Test
     void hmacNeedsUserNameAndSecret() {
         assertThat(faults(Map.of("MQTT_AUTH", "hmac")))
