@@ -10,8 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
-import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
-import org.apache.rocketmq.mqtt.common.port.Authenticator.Continue;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -98,9 +96,7 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         private void count(@Nullable Verdict verdict, @Nullable Throwable fault) {
             Objects.requireNonNull(counters.get(resultOf(verdict))).increment();
             // the authenticators of the gateway log their GatewayExceptions themselves
-            if (fault != null
-                    && !(PortCall.causeOf(fault) instanceof GatewayException)
-                    && throttle.isDue()) {
+            if (fault != null && !(PortCall.causeOf(fault) instanceof GatewayException) && throttle.isDue()) {
                 LOG.error("authenticator={} failed: clients are refused", name, fault);
             }
         }

@@ -79,7 +79,9 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                         .getOrDefault(queue, Map.of())
                         .keySet()
                         .forEach(broker -> changes.add(new SessionChange.SentAhead(queue, broker, List.of())));
-                to.marks().forEach((broker, logPosition) -> changes.add(new SessionChange.Moved(queue, broker, logPosition)));
+                to.marks()
+                        .forEach((broker, logPosition) ->
+                                changes.add(new SessionChange.Moved(queue, broker, logPosition)));
             }
         });
         for (Delivery delivery : state.inflight()) {

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers SUBSCRIBE. When the {@link Subscriptions} have decided all filters of a packet, it reads the retained messages,
@@ -44,8 +45,8 @@ final class SubscribeFlow {
 
     /** In the order of their arrival. */
     private final ArrayDeque<PendingSubscribe> unanswered = new ArrayDeque<>(0);
-    /** Those that wait in the {@link PacketOrder}, in the same order. */
-    private final ArrayDeque<PendingSubscribe> queued = new ArrayDeque<>(0);
+    /** Those that wait in the {@link PacketOrder}, in the same order. Null until the first one does. */
+    private @Nullable ArrayDeque<PendingSubscribe> queued;
     /** A SUBACK was sent, and its retained messages go out before anything else happens. */
     private boolean answering;
 
@@ -77,13 +78,16 @@ final class SubscribeFlow {
     /** The packet waits behind others, and that counts towards its deadline. */
     void onQueued(Subscribe packet) {
         PendingSubscribe pending = new PendingSubscribe(packet, this::readRetained);
+        if (queued == null) {
+            queued = new ArrayDeque<>(1);
+        }
         queued.add(pending);
         await(pending, 1);
     }
 
     void onSubscribe(Subscribe packet) {
         PendingSubscribe pending =
-                queued.isEmpty() ? new PendingSubscribe(packet, this::readRetained) : queued.remove();
+                queued == null || queued.isEmpty() ? new PendingSubscribe(packet, this::readRetained) : queued.remove();
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
         subscriptions.subscribe(pending);
@@ -176,8 +180,10 @@ final class SubscribeFlow {
     }
 
     void close() {
-        queued.forEach(PendingSubscribe::cancelTimeout);
-        queued.clear();
+        if (queued != null) {
+            queued.forEach(PendingSubscribe::cancelTimeout);
+            queued.clear();
+        }
         while (!unanswered.isEmpty()) {
             PendingSubscribe pending = unanswered.remove();
             pending.cancelTimeout();

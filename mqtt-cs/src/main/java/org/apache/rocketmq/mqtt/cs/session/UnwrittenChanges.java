@@ -100,7 +100,8 @@ final class UnwrittenChanges {
 
     private static long bytesOf(SessionChange change) {
         if (change instanceof SessionChange.SentAhead ahead) {
-            return BYTES_PER_CHANGE + (long) BYTES_PER_LOG_POSITION * ahead.places().size();
+            return BYTES_PER_CHANGE
+                    + (long) BYTES_PER_LOG_POSITION * ahead.places().size();
         }
         return change instanceof SessionChange.Sent sent && sent.delivery().source() instanceof Delivery.Held held
                 ? BYTES_PER_CHANGE + held.message().weight()
