@@ -73,12 +73,21 @@ public final class Permissions {
     /** Returns why a message may not be published; null if it may. */
     public @Nullable Refusal publish(Person person, TopicName topic, Qos qos, boolean retain) {
         Refusal overLimit = checkTopic(person, topic.value());
-        // the correlation id in the topic is the permission to answer a request
-        if (overLimit != null || (topic.isReply() && !retain) || mayPublish(person, topic, qos, retain)) {
+        if (overLimit != null || isAuthorized(person, topic, qos, retain)) {
             return overLimit;
         }
         boolean onlyRetainDenied = retain && mayPublish(person, topic, qos, false);
         return denied(onlyRetainDenied ? Action.RETAIN : Action.PUBLISH, person, topic.value(), qos);
+    }
+
+    /** Like {@link #publish}, before the message has its turn: a refusal is neither counted nor logged. */
+    public boolean wouldPublish(Person person, TopicName topic, Qos qos, boolean retain) {
+        return TopicLimits.exceededBy(topic.value(), limits) == null && isAuthorized(person, topic, qos, retain);
+    }
+
+    private boolean isAuthorized(Person person, TopicName topic, Qos qos, boolean retain) {
+        // the correlation id in the topic is the permission to answer a request
+        return (topic.isReply() && !retain) || mayPublish(person, topic, qos, retain);
     }
 
     /** Returns why a client may not set this will; null if it may. Not checked again when the will is published. */

@@ -83,6 +83,16 @@ final class PacketOrder {
                 .anyMatch(each -> each.input instanceof Packet.Publish publish && publish.qos() == Qos.EXACTLY_ONCE);
     }
 
+    /** The PUBLISH packets that wait, up to the first AUTH or fault: these may close the connection. */
+    List<Packet.Publish> waitingPublishes() {
+        return waiting.stream()
+                .map(Waiting::input)
+                .takeWhile(input -> !(input instanceof Packet.Auth || input instanceof Fault))
+                .filter(Packet.Publish.class::isInstance)
+                .map(Packet.Publish.class::cast)
+                .toList();
+    }
+
     private void answerPings() {
         pingTimer = null;
         List<Waiting> pings = waiting.stream()

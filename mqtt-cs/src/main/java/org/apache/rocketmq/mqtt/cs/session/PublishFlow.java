@@ -6,6 +6,8 @@ import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -15,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -72,6 +75,9 @@ final class PublishFlow {
     private long keys;
     /** Null until a persistent session publishes at QoS 2. */
     private @Nullable RecordQueue records;
+    /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
+    private @Nullable IdentityHashMap<Publish, CompletionStage<Message>> retainedAhead;
+
     /** Messages that the store has not finished. */
     private int storing;
     /** Null until the client publishes. */
@@ -158,14 +164,42 @@ final class PublishFlow {
         }
         meters.published(publish.qos()).increment();
         switch (publish.qos()) {
-            case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, this::store);
-            case AT_LEAST_ONCE -> storeAndAcknowledge(publish, pubAcks.add(packetId), this::store);
+            case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message));
+            case AT_LEAST_ONCE ->
+                storeAndAcknowledge(publish, pubAcks.add(packetId), message -> store(publish, message));
             case EXACTLY_ONCE -> storeOnce(publish);
         }
     }
 
-    private CompletionStage<Void> store(Message message) {
-        return inOrder(() -> store.store(message, origin, null, history));
+    /**
+     * The client has left, and these messages still wait for earlier packets. The metadata refuses to retain them after
+     * the client's next claim, so that happens now. They are stored when it is their turn.
+     *
+     * <p>A message that may close the connection, or that has QoS 2, keeps its turn, and so do the later ones.
+     */
+    void retainAhead(List<Publish> waiting) {
+        if (awaitsAnyPubRec() || waiting.stream().noneMatch(Publish::retain)) {
+            return;
+        }
+        Person person = connection.client().person();
+        retainedAhead = new IdentityHashMap<>();
+        for (Publish publish : waiting) {
+            if (publish.qos() == Qos.EXACTLY_ONCE
+                    || !permissions.wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
+                return;
+            }
+            CompletionStage<Message> retained = store.retainAhead(publish.message(person.client()), origin);
+            if (retained != null) {
+                retainedAhead.put(publish, retained);
+            }
+        }
+    }
+
+    private CompletionStage<Void> store(Publish publish, Message message) {
+        CompletionStage<Message> retained = retainedAhead == null ? null : retainedAhead.remove(publish);
+        return inOrder(() -> retained == null
+                ? store.store(message, origin, null, history)
+                : store.storeRetained(message, retained, origin, history));
     }
 
     private CompletionStage<Void> inOrder(Supplier<CompletionStage<Void>> storing) {

@@ -90,11 +90,11 @@ final class PublishStore {
     CompletionStage<Void> store(
             Message message, Origin origin, @Nullable StoreAttempt once, @Nullable PublishHistory history) {
         CompletionStage<Void> stored;
-        if (hasStatistics && SystemTopics.hasFigures(message.topic().value())) {
+        if (hasFalseFigures(message)) {
             // not refused: MQTT 3.1.1 would have to close the connection, also of a bridge that sends its own figures
             falseFigures.increment();
             stored = CompletableFuture.completedStage(null);
-        } else if (!message.retain() || message.topic().isReply()) { // an answer has one receiver, who is waiting
+        } else if (!isRetained(message)) {
             stored = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message)) // the usual case
                     ? append(message, origin, once, history)
                     : appendInOrder(message, CompletableFuture.completedStage(message), origin, once, history);
@@ -104,6 +104,31 @@ final class PublishStore {
             stored = retainAndAppend(message, origin, once, history);
         }
         return once == null ? stored : stored.whenComplete((done, fault) -> once.finished());
+    }
+
+    /**
+     * Retains a message of QoS 0 or 1 before its turn to be stored. The earlier messages of its publisher must have begun
+     * to be retained.
+     *
+     * @return the argument for {@link #storeRetained}; null if this message is never retained
+     */
+    @Nullable
+    CompletionStage<Message> retainAhead(Message message, Origin origin) {
+        return hasFalseFigures(message) || !isRetained(message) ? null : retain(message, origin);
+    }
+
+    /** Stores a message for which {@link #retainAhead} was called. */
+    CompletionStage<Void> storeRetained(
+            Message message, CompletionStage<Message> kept, Origin origin, PublishHistory history) {
+        return appendInOrder(message, kept, origin, null, history);
+    }
+
+    private boolean hasFalseFigures(Message message) {
+        return hasStatistics && SystemTopics.hasFigures(message.topic().value());
+    }
+
+    private static boolean isRetained(Message message) {
+        return message.retain() && !message.topic().isReply(); // an answer has one receiver, who is waiting
     }
 
     /**

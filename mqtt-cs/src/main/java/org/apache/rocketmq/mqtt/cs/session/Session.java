@@ -174,6 +174,16 @@ final class Session {
     }
 
     /**
+     * Retains the waiting messages of a client that has left. A message for a new subscription of a stored session keeps
+     * its turn: the client would get it as retained message now, and from its queue on the next connection.
+     */
+    void retainAhead(List<Packet.Publish> waiting) {
+        publishes.retainAhead(waiting.stream()
+                .takeWhile(publish -> !(writer.isStored() && publish.retain() && subscribes.awaits(publish.topic())))
+                .toList());
+    }
+
+    /**
      * The session cannot wait any longer. What outlasts the connection takes effect without the answers.
      *
      * @param waiting inputs of the {@link PacketOrder}

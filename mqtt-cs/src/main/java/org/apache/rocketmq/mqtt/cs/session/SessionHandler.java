@@ -297,6 +297,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (!inputEnded) {
             stopReading();
             session.subscriptions.stopShared();
+            session.retainAhead(order.waitingPublishes());
             order.add(end);
         }
     }

@@ -6,7 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
@@ -73,6 +75,13 @@ final class SubscribeFlow {
     /** Whether a SUBSCRIBE is not finished. */
     boolean isSubscribing() {
         return answering || !unanswered.isEmpty();
+    }
+
+    /** Whether a packet that is not answered has a filter for the topic. */
+    boolean awaits(TopicName topic) {
+        return Stream.concat(unanswered.stream(), queued == null ? Stream.empty() : queued.stream())
+                .flatMap(pending -> pending.requests.stream())
+                .anyMatch(request -> request.wanted.filter().matches(topic));
     }
 
     /** The packet waits behind others, and that counts towards its deadline. */

@@ -14,6 +14,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,6 +29,7 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Packets that a client sends back to back, while the stores are slow. */
@@ -389,6 +391,54 @@ final class PacketOrderTest {
         assertThat(stored()).containsExactly("kept", "next");
         client.send(subscribe(1, "a", 0));
         assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "0, false", "2, false"})
+    void aRetainedMessageBehindASubscribeIsKeptIfTheClientReturnsAtOnce(int flags, boolean disconnects) {
+        TestClient device = gateway.connect(device(flags));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "b", 1), retain("a", "old"), publish("c", "plain"), retain("a", "kept"));
+        if (disconnects) {
+            device.send(disconnect());
+        } else {
+            device.fire(ChannelInputShutdownEvent.INSTANCE);
+        }
+
+        gateway.open().send(device(flags));
+        open(fakes.routeAdds);
+
+        assertThat(stored()).containsExactly("old", "plain", "kept");
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
+        assertThat(gateway.count("mqtt_discard", "reason", "retain_failed")).isZero();
+    }
+
+    @Test
+    void aRetainedMessageBetweenSubscribeAndDisconnectReachesTheSubscriptionOnce() {
+        client.subscribe("a", 0);
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.writes.shut();
+        device.send(subscribe(1, "a", 1), frame(0x33, text("a"), new byte[] {0, 2}, utf8("own")), disconnect());
+        open(fakes.writes);
+
+        TestClient back = gateway.open();
+        back.send(device(PERSISTENT));
+
+        assertThat(back.payloads()).containsExactly("own");
+        assertThat(client.received()).containsExactly("PUBLISH q0 a own");
+    }
+
+    @Test
+    void aRetainedMessageBehindARefusedOneIsNotKept() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.routeAdds.shut();
+        device.send(subscribe(1, "b", 1), publish("x/".repeat(1_000), "refused"), retain("a", "late"), disconnect());
+        open(fakes.routeAdds);
+
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]");
+        assertThat(gateway.count("mqtt_disconnects", "reason", "over_limit")).isOne();
     }
 
     @Test
