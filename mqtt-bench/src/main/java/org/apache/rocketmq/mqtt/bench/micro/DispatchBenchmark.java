@@ -18,6 +18,11 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.FrameCache;
+import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
 import org.openjdk.jmh.annotations.AuxCounters;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -50,6 +55,7 @@ public class DispatchBenchmark extends MicroBenchmark {
     public int payload;
 
     private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final FrameCache frameCache = new FrameCache();
     private InMemoryMessageStore store;
     private EventLoopDelivery delivery;
     private SessionDelivery[] subscribers;
@@ -91,7 +97,9 @@ public class DispatchBenchmark extends MicroBenchmark {
                 }
             };
             channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
-            subscribers[i] = new SessionDelivery(delivery, channel, new ClientId("c" + i), null);
+            MqttOutlet outlet = new MqttOutlet(channel, frameCache, null, false);
+            Receiver receiver = outlet.receiver(new ClientId("c" + i), settings, Integer.MAX_VALUE);
+            subscribers[i] = new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
             subscribers[i].subscribe(store.queueOf(FILTER), store.recentPoint(), qos);
         }
     }
@@ -102,6 +110,7 @@ public class DispatchBenchmark extends MicroBenchmark {
             subscriber.close();
         }
         delivery.close();
+        frameCache.close();
     }
 
     @Benchmark

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import io.netty.channel.Channel;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +22,7 @@ public final class Absence {
     private static final Logger LOG = LoggerFactory.getLogger(Absence.class);
 
     private final LightQueues queues;
-    private final Channel channel;
+    private final SessionOwner owner;
     private final long sinceNanos = System.nanoTime();
     private StartPoint end = StartPoint.EARLIEST;
     /** Also has the answers that came after the CONNACK, and are therefore behind the end. */
@@ -31,15 +32,15 @@ public final class Absence {
     private boolean asking;
 
     /** To be created after the last connection of the session was closed. */
-    public Absence(LightQueues queues, Channel channel) {
+    public Absence(LightQueues queues, SessionOwner owner) {
         this.queues = queues;
-        this.channel = channel;
+        this.owner = owner;
     }
 
     /** To be called once, before the client gets its CONNACK. One of the callbacks runs on the event loop. */
     public void end(Runnable onEnd, Consumer<Throwable> onFailure) {
         PortCall.call(
-                channel,
+                owner,
                 () -> queues.currentPoint(sinceNanos),
                 now -> {
                     end = now;
@@ -82,7 +83,7 @@ public final class Absence {
         }
         asking = true;
         PortCall.call(
-                channel,
+                owner,
                 () -> queues.currentPoint(sinceNanos),
                 now -> {
                     asking = false;

@@ -31,8 +31,7 @@ final class Cursor {
     private static final int MAX_PER_FETCH = 32;
     private static final int INITIAL_MESSAGE_SIZE = 512;
 
-    private final EventLoopDelivery loop;
-    private final Channel channel;
+    private final DeliveryContext context;
     private final SentAhead sentAhead;
     private final Listener listener;
     private final EarlyScan early = new EarlyScan();
@@ -56,9 +55,7 @@ final class Cursor {
     /** Whether the entry of the next message has further ones. */
     private boolean hasFurtherParts;
 
-    private @Nullable Slice slice;
-    private int nextInSlice;
-    private long reservedBytes;
+    private @Nullable FetchedMessages slice;
     private boolean behind;
     private boolean requesting;
 
@@ -86,20 +83,18 @@ final class Cursor {
 
     /** @param from log position of the first message */
     Cursor(
-            EventLoopDelivery loop,
-            Channel channel,
+            DeliveryContext context,
             SharedQueue queue,
             long from,
             SentAhead sentAhead,
             Listener listener) {
-        this.loop = loop;
-        this.channel = channel;
+        this.context = context;
         this.queue = queue;
         this.from = from;
         this.startPosition = from;
         this.sentAhead = sentAhead;
         this.listener = listener;
-        this.retryDelay = loop.settings.retryMin();
+        this.retryDelay = context.loop.settings.retryMin();
     }
 
     void use(SharedQueue latest) {
@@ -232,45 +227,30 @@ final class Cursor {
     }
 
     /** The next entry of a slice; null if the slice is used up or the cursor has reached the window. */
-    private @Nullable StoredMessage nextOf(Slice fetched, long windowFirst) {
-        while (nextInSlice < fetched.messages().size()) {
-            StoredMessage candidate = fetched.messages().get(nextInSlice);
-            if (candidate.offset() < offset) {
-                nextInSlice++;
-                continue;
-            }
-            skipTo(Math.min(candidate.offset(), windowFirst));
-            return offset < windowFirst ? candidate : null;
-        }
-        skipTo(Math.min(fetched.next(), windowFirst));
-        return null;
+    private @Nullable StoredMessage nextOf(FetchedMessages fetched, long windowFirst) {
+        StoredMessage next = fetched.firstFrom(offset);
+        skipTo(Math.min(next == null ? fetched.end() : next.offset(), windowFirst));
+        return offset < windowFirst ? next : null;
     }
 
     private void skipTo(long next) {
         if (next > offset) {
-            loop.meters.expiredAtBroker.add(next - offset);
+            context.meters.expiredAtBroker.add(next - offset);
             offset = next;
         }
     }
 
     /** The fetched messages cannot be sent now. They stay only while the event loop has memory for them. */
     void rest() {
-        if (slice != null && reservedBytes == 0) {
-            long bytes =
-                    slice.messages().stream().mapToLong(StoredMessage::weight).sum();
-            if (loop.slices.reserve(bytes)) {
-                reservedBytes = bytes;
-            } else {
-                slice = null;
-            }
+        if (slice != null && !slice.reserve()) {
+            slice = null;
         }
     }
 
     private void dropSlice() {
         if (slice != null) {
+            slice.release();
             slice = null;
-            loop.slices.release(reservedBytes);
-            reservedBytes = 0;
         }
     }
 
@@ -280,7 +260,7 @@ final class Cursor {
      */
     private void restart() {
         LOG.debug("queue={} broker={} offset={} the broker has lost messages", queue.name(), queue.broker(), offset);
-        loop.meters.cursorResets.increment();
+        context.meters.cursorResets.increment();
         startPosition = Math.max(lowestPosition(), from);
         seenNext = -1;
         dropSlice();
@@ -324,8 +304,7 @@ final class Cursor {
         if (found.next() <= offset) {
             retryLater(State.LOCATED, new IllegalStateException("nothing at or behind offset " + offset));
         } else {
-            slice = found;
-            nextInSlice = 0;
+            slice = new FetchedMessages(found, context.loop.slices);
             continueAt(offset);
         }
     }
@@ -333,8 +312,7 @@ final class Cursor {
     private <T> void request(Supplier<CompletionStage<T>> call, Consumer<T> onAnswer, State afterFailure) {
         state = State.READING;
         requesting = true;
-        PortCall.call(
-                channel,
+        context.call(
                 call,
                 answer -> {
                     if (state == State.READING) {
@@ -348,7 +326,7 @@ final class Cursor {
     private void continueAt(long next) {
         offset = next;
         state = State.LOCATED;
-        retryDelay = loop.settings.retryMin();
+        retryDelay = context.loop.settings.retryMin();
         if (!requesting) { // otherwise the caller continues
             listener.onReady();
         }
@@ -365,20 +343,20 @@ final class Cursor {
                 offset,
                 retryDelay.toMillis(),
                 fault);
-        loop.meters.readRetries.increment();
-        retry = loop.schedule(retryDelay, () -> {
+        context.meters.readRetries.increment();
+        retry = context.schedule(retryDelay, () -> {
             if (state == State.READING) {
                 state = retryState;
                 listener.onReady();
             }
         });
-        retryDelay = loop.nextRetry(retryDelay);
+        retryDelay = context.loop.nextRetry(retryDelay);
     }
 
     private void setBehind(boolean now) {
         if (behind != now) {
             behind = now;
-            loop.meters.cursorsBehind.add(now ? 1 : -1);
+            context.meters.cursorsBehind.add(now ? 1 : -1);
         }
     }
 

@@ -15,20 +15,20 @@ public final class DeliveryReport {
 
     /** The messages that were sent and not acknowledged, in no order. */
     public static List<Delivery> inflight(SessionDelivery session) {
-        return session.inflight().all();
+        return session.window.inflight().all();
     }
 
     public static int inflightCount(SessionDelivery session) {
-        return session.inflight().size();
+        return session.window.inflight().size();
     }
 
     public static boolean hasSharedSubscriptions(SessionDelivery session) {
-        return session.shared.exist();
+        return session.shared.isActive();
     }
 
     /** When the messages in flight were sent, by packet id; without those that an earlier connection sent first. */
     public static Map<Integer, Long> sentAtMillis(SessionDelivery session) {
-        return session.inflight().sentAtMillis();
+        return session.window.inflight().sentAtMillis();
     }
 
     public static Map<QueueName, QueuePosition> positions(SessionDelivery session) {

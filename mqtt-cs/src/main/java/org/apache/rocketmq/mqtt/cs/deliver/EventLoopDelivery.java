@@ -29,7 +29,6 @@ public final class EventLoopDelivery {
     final RetryStore retries;
     final SessionStore sessions;
     final Tracer tracer;
-    final FrameCache frames = new FrameCache();
     final SliceMemory slices = new SliceMemory();
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
@@ -56,7 +55,7 @@ public final class EventLoopDelivery {
     }
 
     /** Tells the subscription from now on that messages arrived in its queue. */
-    void attach(QueueSubscription subscription) {
+    void attach(QueueWatch.Subscriber subscription) {
         assert executor.inEventLoop();
         QueueWatch watch = watches.get(subscription.queue);
         if (watch == null) {
@@ -67,7 +66,7 @@ public final class EventLoopDelivery {
         watch.add(subscription);
     }
 
-    void detach(QueueSubscription subscription) {
+    void detach(QueueWatch.Subscriber subscription) {
         assert executor.inEventLoop();
         QueueWatch watch = subscription.watch;
         if (watch != null && watch.remove(subscription)) {
@@ -83,10 +82,6 @@ public final class EventLoopDelivery {
         }
     }
 
-    Future<?> schedule(Duration delay, Runnable task) {
-        return executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
     /** The delay before the next retry of a read, after one with this delay. */
     Duration nextRetry(Duration delay) {
         Duration doubled = delay.multipliedBy(2);
@@ -98,6 +93,5 @@ public final class EventLoopDelivery {
         assert executor.inEventLoop();
         watches.values().forEach(QueueWatch::close);
         watches.clear();
-        frames.close();
     }
 }

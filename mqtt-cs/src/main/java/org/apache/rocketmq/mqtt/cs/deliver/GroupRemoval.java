@@ -22,7 +22,7 @@ final class GroupRemoval {
 
     private static final int MAX_PER_WRITE = 64;
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
     private final Predicate<GroupMessage> isNeeded;
     private final Consumer<List<GroupMessage>> onRemoved;
     private final Consumer<List<GroupMessage>> onRefused;
@@ -34,11 +34,11 @@ final class GroupRemoval {
      * @param onRefused gets messages that belong to another gateway now
      */
     GroupRemoval(
-            SessionDelivery session,
+            DeliveryContext context,
             Predicate<GroupMessage> isNeeded,
             Consumer<List<GroupMessage>> onRemoved,
             Consumer<List<GroupMessage>> onRefused) {
-        this.session = session;
+        this.context = context;
         this.isNeeded = isNeeded;
         this.onRemoved = onRemoved;
         this.onRefused = onRefused;
@@ -79,20 +79,18 @@ final class GroupRemoval {
                 onRemoved.accept(next);
             } else {
                 writing = true;
-                write(group, changes, next, session.loop.settings.retryMin());
+                write(group, changes, next, context.loop.settings.retryMin());
             }
         }
     }
 
     private void write(Claim group, List<SessionChange> changes, List<GroupMessage> messages, Duration pause) {
-        PortCall.call(
-                session.channel,
-                () -> session.loop.sessions.write(group, changes),
+        context.call(() -> context.loop.sessions.write(group, changes),
                 done -> ended(messages, onRemoved),
                 fault -> {
-                    if (GatewayException.of(fault).category() == Category.RETRY && !session.isClosed()) {
-                        Future<?> unused = session.loop.schedule(
-                                pause, () -> write(group, changes, messages, session.loop.nextRetry(pause)));
+                    if (GatewayException.of(fault).category() == Category.RETRY && !context.isClosed()) {
+                        Future<?> unused = context.schedule(
+                                pause, () -> write(group, changes, messages, context.loop.nextRetry(pause)));
                     } else {
                         ended(messages, onRefused);
                     }

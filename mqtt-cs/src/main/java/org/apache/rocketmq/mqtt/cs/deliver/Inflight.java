@@ -10,14 +10,13 @@ import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.Gauge;
-import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Fingerprint;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of QoS 1 and 2 that one session was sent and has not acknowledged, by packet id. Holds up to one window
  * of messages, and those that a resumed session had in flight. Event loop only.
  *
- * <p>A message that the client does not acknowledge in time makes room in the window ({@link AckTimeouts}): one of QoS
+ * <p>A message that the client does not acknowledge in time makes room in the window ({@link InflightWindow}): one of QoS
  * 2 is <i>overdue</i>, stays in flight and no longer counts. One of QoS 1 is <i>moved</i> to the client's retry queue,
  * and its packet id stays reserved.
  */

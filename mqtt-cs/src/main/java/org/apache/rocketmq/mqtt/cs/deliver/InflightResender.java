@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.function.Consumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,14 +36,15 @@ final class InflightResender {
 
     private static final Logger LOG = LoggerFactory.getLogger(InflightResender.class);
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
+    private final Inflight inflight;
+    private final Options options;
+    private final Consumer<Delivery> onDropped;
     /** Messages that are not sent again yet. */
     private final List<Delivery> pending = new ArrayList<>();
     /** Answers of the store by packet id. Empty if the broker has deleted the message. */
     private final Map<Integer, Optional<Message>> found = new HashMap<>();
 
-    /** How many copies of retained messages were sent again, by topic, if several subscriptions match it. */
-    private final Map<TopicName, Integer> copies = new HashMap<>(0);
     /** How many messages may be sent before the client acknowledges one [MQTT5-3.3.4-9]. */
     private final int window;
 
@@ -55,10 +57,20 @@ final class InflightResender {
 
     private Duration retryDelay;
 
-    InflightResender(SessionDelivery session, int window) {
-        this.session = session;
-        this.window = window;
-        this.retryDelay = session.loop.settings.retryMin();
+    @FunctionalInterface
+    interface Options {
+        /** The options of the subscriptions for which a message was sent. Called once for each message. */
+        List<SubscriptionOptions> of(Delivery delivery, Message message);
+    }
+
+    /** @param onDropped gets a message that the broker has deleted, or that is too large for this connection */
+    InflightResender(DeliveryContext context, Inflight inflight, Options options, Consumer<Delivery> onDropped) {
+        this.context = context;
+        this.inflight = inflight;
+        this.options = options;
+        this.onDropped = onDropped;
+        this.window = context.receiver.limitsResends() ? context.receiver.window() : Integer.MAX_VALUE;
+        this.retryDelay = context.loop.settings.retryMin();
     }
 
     /** @param onDone called once, when every message that could be read was sent, or the window is full */
@@ -66,13 +78,12 @@ final class InflightResender {
         onFirstAttempt = onDone;
         for (Delivery delivery : deliveries) {
             if (delivery.released()) { // in the order of their PUBRECs [MQTT-4.6.0-4]
-                Ack pubRel = new Ack(PacketType.PUBREL, delivery.packetId()); // has the same format in all versions
-                session.output.send(pubRel.encode(session.channel.alloc(), Dialect.V3_1_1));
+                context.output.repeatRelease(delivery.packetId());
             } else {
                 pending.add(delivery);
             }
         }
-        session.channel.flush();
+        context.output.flush();
         readAll();
     }
 
@@ -83,9 +94,7 @@ final class InflightResender {
             return;
         }
         for (Delivery delivery : List.copyOf(pending)) {
-            PortCall.call(
-                    session.channel,
-                    () -> read(delivery),
+            context.call(() -> read(delivery),
                     message -> {
                         found.put(delivery.packetId(), message);
                         readDone();
@@ -99,13 +108,13 @@ final class InflightResender {
 
     private CompletionStage<Optional<Message>> read(Delivery delivery) {
         if (delivery.source() instanceof Delivery.Queued queued) {
-            return session.loop.queues.read(queued).thenApply(stored -> stored.map(StoredMessage::message));
+            return context.loop.queues.read(queued).thenApply(stored -> stored.map(StoredMessage::message));
         }
         return CompletableFuture.completedStage(Optional.of(((Delivery.Held) delivery.source()).message()));
     }
 
     private void readDone() {
-        if (--reads == 0 && !session.isClosed()) {
+        if (--reads == 0 && !context.isClosed()) {
             sendRead();
         }
     }
@@ -134,18 +143,18 @@ final class InflightResender {
             if (message == null) {
                 continue; // it could not be read
             }
-            if (session.inflight().size() - pending.size() >= window) {
+            if (inflight.size() - pending.size() >= window) {
                 waitsForWindow = true;
                 break;
             }
             pending.remove(delivery);
             found.remove(delivery.packetId());
-            if (session.inflight().isUnchanged(delivery)) {
-                message.ifPresentOrElse(known -> send(delivery, known), () -> session.expired(delivery));
+            if (inflight.isUnchanged(delivery)) {
+                message.ifPresentOrElse(known -> send(delivery, known), () -> expired(delivery));
             }
         }
         sending = false;
-        session.channel.flush();
+        context.output.flush();
         Runnable then = onFirstAttempt;
         onFirstAttempt = null;
         if (then != null) {
@@ -153,56 +162,39 @@ final class InflightResender {
         }
         if (!pending.isEmpty() && !waitsForWindow && !waitsForRetry) {
             waitsForRetry = true;
-            session.loop.meters.readRetries.increment();
-            session.loop.schedule(retryDelay, () -> {
+            context.meters.readRetries.increment();
+            context.schedule(retryDelay, () -> {
                 waitsForRetry = false;
-                if (!session.isClosed()) {
+                if (!context.isClosed()) {
                     readAll();
                 }
             });
-            retryDelay = session.loop.nextRetry(retryDelay);
+            retryDelay = context.loop.nextRetry(retryDelay);
         }
     }
 
     /** The client may acknowledge what it received on its last connection. */
     private boolean isAcknowledged(Delivery delivery) {
-        boolean isAcknowledged = !session.inflight().isUnchanged(delivery);
+        boolean isAcknowledged = !inflight.isUnchanged(delivery);
         if (isAcknowledged) {
             found.remove(delivery.packetId());
         }
         return isAcknowledged;
     }
 
-    private void send(Delivery delivery, Message message) {
-        session.loop.meters.redelivered.increment();
-        Object packet = session.packets.again(delivery, message, optionsFor(delivery, message));
-        if (packet == null) {
-            session.packets.traceOmission(message, Omission.LARGER_THAN_ACCEPTED);
-            session.packets.notRepeated(delivery);
-            session.inflight().remove(delivery.packetId());
-            session.completed(delivery.packetId());
-        } else {
-            session.output.send(packet);
-        }
+    private void expired(Delivery delivery) {
+        context.meters.expiredAtBroker.increment();
+        onDropped.accept(delivery);
     }
 
-    /**
-     * The options of the subscriptions for which a message was sent. Several subscriptions may have sent copies of a
-     * retained message: then each copy gets the options of another one [MQTT5-3.3.4-5].
-     */
-    private List<SubscriptionOptions> optionsFor(Delivery delivery, Message message) {
-        List<QueueSubscription> sources = session.subscriptions.stream()
-                .filter(subscription -> subscription.isSourceOf(delivery))
-                .toList();
-        if (sources.isEmpty()) {
-            return List.of();
+    private void send(Delivery delivery, Message message) {
+        List<SubscriptionOptions> sentFor = options.of(delivery, message);
+        Omission omission = context.omissions.checkSize(message, delivery.qos(), sentFor);
+        if (omission == null) {
+            context.output.repeat(OutgoingMessage.repeated(message, delivery, sentFor));
+        } else {
+            context.omissions.trace(message, omission);
+            onDropped.accept(delivery);
         }
-        int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
-        QueueSubscription source = sources.get(copy % sources.size());
-        // the positions of a resumed session are behind its messages in flight
-        return source.optionsWith(
-                delivery.source() instanceof Delivery.Queued queued
-                        ? session.overlapping(source, message, Long.MAX_VALUE, queued.broker())
-                        : List.of());
     }
 }

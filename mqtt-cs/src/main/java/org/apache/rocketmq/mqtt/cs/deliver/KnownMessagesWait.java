@@ -18,7 +18,7 @@ final class KnownMessagesWait {
 
     static final Duration LONGEST = Duration.ofSeconds(2);
 
-    private final StartPoint known;
+    final StartPoint known;
     private final Runnable task;
     private @Nullable Future<?> timer;
     private boolean isOver;
@@ -29,19 +29,8 @@ final class KnownMessagesWait {
         this.task = task;
     }
 
-    void start(EventLoopDelivery loop, Channel channel) {
-        timer = loop.schedule(LONGEST, () -> PortCall.run(this::end, channel));
-    }
-
-    boolean isReached(List<QueueSubscription> subscriptions) {
-        for (Map.Entry<String, Long> end : known.marks().entrySet()) {
-            for (QueueSubscription subscription : subscriptions) {
-                if (subscription.nextPosition(end.getKey()) < end.getValue()) {
-                    return false;
-                }
-            }
-        }
-        return true;
+    void start(DeliveryContext context) {
+        timer = context.schedule(LONGEST, this::end);
     }
 
     boolean isOver() {

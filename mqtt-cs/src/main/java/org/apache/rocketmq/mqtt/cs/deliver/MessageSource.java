@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-/** A source of messages for one session: the {@link QueueMerge} of a broker, or the retained messages. Event loop only. */
+/** A source of messages for one session: the {@link QueueMerge} of a broker, the retained messages, or a shared subscription. Event loop only. */
 abstract class MessageSource {
 
     /** Whether the {@link SourceScheduler} has the source in one of its queues. */
@@ -12,13 +12,13 @@ abstract class MessageSource {
 
     /** Why a source stopped delivering. */
     enum StopReason {
-        /** It has no message now and calls {@link SessionDelivery#ready} when it has one. */
+        /** It has no message now and calls {@link SourceScheduler#ready} when it has one. */
         IDLE,
         /** Its next message needs a place in the in-flight window. */
         WINDOW_FULL,
         /** Its next message needs memory that the client's acknowledgements will free. */
         MEMORY_FULL,
-        /** It has more messages, but reached its limit, or the channel is not writable. */
+        /** It has more messages, but reached its limit, or the outlet is not writable. */
         YIELDED
     }
 

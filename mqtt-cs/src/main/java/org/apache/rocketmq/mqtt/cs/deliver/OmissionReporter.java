@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -12,19 +13,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class OmissionReporter {
 
-    private final MessagePackets packets;
-    private final QueueDelivery source;
+    private final Omissions omissions;
+    private final QueueProgress source;
     private @Nullable OmittedMessages last;
     private long reportedAtMillis;
 
-    OmissionReporter(MessagePackets packets, QueueDelivery source) {
-        this.packets = packets;
+    OmissionReporter(Omissions omissions, QueueProgress source) {
+        this.omissions = omissions;
         this.source = source;
     }
 
     /** To be called before the cursor moves behind the message. An early message may have overtaken others. */
     void report(StoredMessage message, Omission why, boolean isEarly) {
-        packets.traceOmission(message.message(), why);
+        omissions.trace(message.message(), why);
         if (why == Omission.OWN) {
             return; // follows from the publisher and the options of the subscription
         }
@@ -34,7 +35,7 @@ final class OmissionReporter {
         }
         last = OmittedMessages.single(source.queue(), source.broker(), message.commitLogOffset(), why);
         reportedAtMillis = System.currentTimeMillis();
-        packets.omitted(last);
+        omissions.report(last);
     }
 
     /** A range takes no message that is newer than its report, because the report may be forgotten by then. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import java.util.List;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
+    private final InflightWindow window;
     final QueueSubscription subscription;
     private final String broker;
     private final QueueMerge merge;
@@ -46,10 +48,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         WINDOW_FULL
     }
 
-    QueueDelivery(SessionDelivery session, QueueSubscription subscription, String broker, QueueMerge merge) {
-        this.session = session;
+    QueueDelivery(DeliveryContext context, InflightWindow window, QueueSubscription subscription, QueueMerge merge) {
+        this.context = context;
+        this.window = window;
         this.subscription = subscription;
-        this.broker = broker;
+        this.broker = merge.broker;
         this.merge = merge;
     }
 
@@ -84,13 +87,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         return cursor == null ? 0 : cursor.backlog();
     }
 
-    Delivery.Queued sourceOf(StoredMessage message) {
-        return new Delivery.Queued(queue(), broker, message.offset(), message.commitLogOffset());
-    }
-
     void messagesArrived(SharedQueue queue) {
         if (cursor == null) {
-            cursor = new Cursor(session.loop, session.channel, queue, subscription.from.at(broker), sentAhead, this);
+            cursor = new Cursor(context, queue, subscription.from.at(broker), sentAhead, this);
         }
         cursor.use(queue);
         onReady();
@@ -104,7 +103,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             rest();
         }
         changed();
-        session.ready(merge);
+        merge.ready();
     }
 
     void changed() {
@@ -118,7 +117,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public void onMoved() {
-        session.progressed(this);
+        context.writer.progressed(this);
     }
 
     /** See {@link Cursor#nextPosition}. */
@@ -169,9 +168,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (cursor == null || peek() != null || !cursor.needsFetch()) {
             return false;
         }
-        int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : session.windowRoom();
+        int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
         if (room > 0) {
-            cursor.fetch(room, session.output.writableBytes());
+            cursor.fetch(room, context.output.writableBytes());
         }
         return room > 0;
     }
@@ -183,7 +182,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private List<QueueSubscription> overlapping(StoredMessage stored) {
-        return session.overlapping(subscription, stored.message(), stored.commitLogOffset(), broker);
+        return subscription.overlapping(stored.message(), stored.commitLogOffset(), broker);
     }
 
     /** [MQTT-3.8.4-6] */
@@ -205,20 +204,20 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             omit(source, next, omission);
             return Result.SKIPPED;
         }
-        if (next.attempts() > 0 && copies().mustWait(next)) {
+        if (next.attempts() > 0 && copies().mustWait(next, subscription.mayBeOfAbsence(next, broker))) {
             return Result.DELAYED;
         }
         if (next.attempts() > 0 && copies().isAcknowledged(next)) {
-            session.loop.meters.acknowledgedCopies.increment();
+            context.meters.acknowledgedCopies.increment();
             source.advance(next);
-            session.progressed(this); // the next connection does not know that the copy is acknowledged
+            context.writer.progressed(this); // the next connection does not know that the copy is acknowledged
             return Result.SKIPPED;
         }
-        if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
+        if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
             return Result.WINDOW_FULL;
         }
         if (source.isEarly()) {
-            session.loop.meters.early.increment();
+            context.meters.early.increment();
         }
         source.advance(next);
         subscription.deliveredLive(next.message());
@@ -226,15 +225,30 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             other.deliveredLive(next.message());
             QueueDelivery overlap = other.at(broker);
             overlap.sentAlready(next.commitLogOffset());
-            session.progressed(overlap);
+            context.writer.progressed(overlap);
         }
-        session.deliver(next, qos, this, others);
+        send(next, qos, subscription.optionsWith(others));
         return Result.SENT;
+    }
+
+    private void send(StoredMessage stored, Qos qos, List<SubscriptionOptions> options) {
+        Delivery.Queued source = new Delivery.Queued(queue(), broker, stored.offset(), stored.commitLogOffset());
+        int packetId = window.add(qos, source);
+        context.writer.progressed(this);
+        context.output.write(new OutgoingMessage(
+                stored.message(),
+                qos,
+                packetId,
+                source,
+                options,
+                Expiry.whileConnected(stored),
+                false,
+                subscription.hasOtherReaders()));
     }
 
     private RetriedCopies copies() {
         if (copies == null) {
-            copies = new RetriedCopies(session, this);
+            copies = new RetriedCopies(context, window.retries(), this::onReady);
         }
         return copies;
     }
@@ -243,13 +257,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (why == Omission.STORED_WHILE_AWAY) {
             subscription.missed(message, broker);
         } else {
-            omissions = omissions == null ? new OmissionReporter(session.packets, this) : omissions;
+            omissions = omissions == null ? new OmissionReporter(context.omissions, this) : omissions;
             omissions.report(message, why, source.isEarly());
         }
         boolean unused = message.attempts() > 0 && copies().isAcknowledged(message); // the copy has been read
         source.advance(message);
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
-            session.progressed(this);
+            context.writer.progressed(this);
         }
     }
 

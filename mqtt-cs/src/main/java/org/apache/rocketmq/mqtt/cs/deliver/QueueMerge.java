@@ -29,7 +29,9 @@ final class QueueMerge extends MessageSource {
     private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
     private static final int MAX_FETCHES = 8;
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
+    private final InflightWindow window;
+    private final SourceScheduler sources;
     final String broker;
     private final List<QueueDelivery> queues = new ArrayList<>(2);
 
@@ -58,8 +60,10 @@ final class QueueMerge extends MessageSource {
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;
 
-    QueueMerge(SessionDelivery session, String broker) {
-        this.session = session;
+    QueueMerge(DeliveryContext context, InflightWindow window, SourceScheduler sources, String broker) {
+        this.context = context;
+        this.window = window;
+        this.sources = sources;
         this.broker = broker;
     }
 
@@ -76,6 +80,11 @@ final class QueueMerge extends MessageSource {
         }
     }
 
+    /** A queue may have messages to deliver. */
+    void ready() {
+        sources.ready(this);
+    }
+
     /** The subscriptions have changed, and with them the QoS of messages. */
     void qosChanged() {
         isQosChanged = true;
@@ -90,7 +99,7 @@ final class QueueMerge extends MessageSource {
         }
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
-        while (stopReason == StopReason.YIELDED && delivered < max && session.output.isWritable()) {
+        while (stopReason == StopReason.YIELDED && delivered < max && context.output.isWritable()) {
             StoredMessage next = next();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);
@@ -99,7 +108,7 @@ final class QueueMerge extends MessageSource {
                 hasAdvanced = true;
             } else if (result == QueueDelivery.Result.DELAYED) {
                 stopReason = StopReason.IDLE;
-            } else if (!isWindowFull && session.windowRoom() == 0) {
+            } else if (!isWindowFull && window.room() == 0) {
                 isWindowFull = true; // looks again, for messages of QoS 0
             } else if (!fetch()) {
                 stopReason = isAnyBlocked() ? StopReason.WINDOW_FULL : StopReason.IDLE;
@@ -119,7 +128,7 @@ final class QueueMerge extends MessageSource {
             long own = first == null ? Cursor.NONE : positionOf(first);
             StoredMessage next = first == null || own == Cursor.NONE ? null : first.peek();
             // The other queues are looked at last, so that they know all that was announced before this message.
-            session.loop.applyChanges();
+            context.loop.applyChanges();
             PositionHeap<QueueDelivery> others = update(isWindowFull);
             PositionHeap.Entry<QueueDelivery> second = others.first();
             long limit = second == null ? Cursor.NONE : second.position();
@@ -215,7 +224,7 @@ final class QueueMerge extends MessageSource {
         isWaiting = now;
         if (now && timer == null) {
             hasAdvanced = false;
-            timer = session.loop.schedule(LONGEST_WAIT, this::checkProgress);
+            timer = context.schedule(LONGEST_WAIT, this::checkProgress);
         }
     }
 
@@ -230,13 +239,13 @@ final class QueueMerge extends MessageSource {
             }
         }
         if (isWaiting) {
-            session.ready(this);
+            ready();
         }
     }
 
     private void reportGivenUp(QueueDelivery queue) {
-        session.loop.meters.orderGivenUp.increment();
-        LogThrottle log = session.loop.meters.orderGivenUpLog;
+        context.meters.orderGivenUp.increment();
+        LogThrottle log = context.meters.orderGivenUpLog;
         if (log.isDue()) {
             LOG.warn(
                     "queue={} broker={} suppressed={} cannot be read for {} s: later messages of other queues overtake it",

@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
  * One session's subscription to one light queue: its start point, its QoS, and a {@link QueueDelivery} for each broker. Event
  * loop only; ends with {@link SessionDelivery#unsubscribe} or with the session.
  */
-public final class QueueSubscription {
+public final class QueueSubscription extends QueueWatch.Subscriber {
 
-    private final SessionDelivery session;
-    final QueueName queue;
-    final StartPoint from;
+    private static final List<SubscriptionOptions> NO_OPTIONS = List.of(SubscriptionOptions.NONE);
+
+    private final DeliveryContext context;
+    private final QueueMerges merges;
     private final @Nullable Absence absence;
     Qos granted;
-    SubscriptionOptions options = SubscriptionOptions.NONE;
+    /** One element: most messages are sent for one subscription, and need no list of their own then. */
+    List<SubscriptionOptions> options = NO_OPTIONS;
     /** Null for queues that belong to the client. */
     @Nullable
     TopicFilter filter;
@@ -62,18 +64,12 @@ public final class QueueSubscription {
     @Nullable
     RetainedDeduplicator deduplicator;
 
-    // These two belong to the watch.
-    @Nullable
-    QueueWatch watch;
-
-    int index;
-
     /** @param absence for a resumed session; null for a new subscription */
     QueueSubscription(
-            SessionDelivery session, QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
-        this.session = session;
-        this.queue = queue;
-        this.from = from;
+            DeliveryContext context, QueueMerges merges, QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
+        super(queue, from);
+        this.context = context;
+        this.merges = merges;
         this.absence = absence;
         this.granted = granted;
     }
@@ -83,7 +79,7 @@ public final class QueueSubscription {
         return from;
     }
 
-    /** Whether messages may have been stored while the client was away. */
+    @Override
     boolean isResumed() {
         return absence != null;
     }
@@ -103,11 +99,11 @@ public final class QueueSubscription {
         if (expiresAt != 0 && !mayBeOfAbsence(stored, broker)) {
             expiresAt = Expiry.whileConnected(stored);
         }
-        Omission omission = session.packets.omission(stored.message(), expiresAt, qos, options);
+        Omission omission = context.omissions.check(stored.message(), expiresAt, qos, options);
         if (omission != null || qos != Qos.AT_MOST_ONCE || !mayBeOfAbsence(stored, broker)) {
             return omission;
         }
-        session.loop.meters.missedWhileAway.increment(); // may have been sent before: at most once
+        context.meters.missedWhileAway.increment(); // may have been sent before: at most once
         return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
     }
 
@@ -128,20 +124,20 @@ public final class QueueSubscription {
             missedAt = Stream.concat(missedAt.stream(), Stream.of(broker)).toList();
         }
         long position = first.commitLogOffset();
-        session.packets.traceOmission(first.message(), Omission.STORED_WHILE_AWAY);
-        session.packets.omitted(
+        context.omissions.trace(first.message(), Omission.STORED_WHILE_AWAY);
+        context.omissions.report(
                 new OmittedMessages(queue, broker, position, isKnown ? end : position + 1, Omission.STORED_WHILE_AWAY));
     }
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
         granted = subscription.qos();
-        options = subscription.options();
+        options = subscription.options().equals(SubscriptionOptions.NONE) ? NO_OPTIONS : List.of(subscription.options());
         if (filter == null && !closed) {
             filter = subscription.filter();
-            session.overlaps.add(filter, this);
+            merges.addFilter(filter, this);
         }
-        session.qosChanged();
+        merges.qosChanged();
     }
 
     /** Whether a message in flight was sent for this subscription, or may have been if it is a retained message. */
@@ -216,18 +212,20 @@ public final class QueueSubscription {
     }
 
     /** Whether other sessions of the event loop get the same messages. */
-    boolean isShared() {
+    boolean hasOtherReaders() {
         return watch != null && !watch.hasOneSubscription();
     }
 
+    @Override
     void messagesArrived(SharedQueue shared) {
         at(shared.broker()).messagesArrived(shared);
     }
 
     /** The other queues of the session may have waited for messages of this one. */
+    @Override
     void nothingNew() {
         changed();
-        session.mergeAgain();
+        merges.mergeAgain();
     }
 
     /** Messages of the session's other queues wait until {@link #routed}: this one may have earlier messages. */
@@ -236,7 +234,7 @@ public final class QueueSubscription {
         changed();
     }
 
-    /** The queue may have an earlier next message than the session knows. */
+    @Override
     void changed() {
         for (int i = 0; i < deliveries.size(); i++) {
             deliveries.get(i).changed();
@@ -255,8 +253,7 @@ public final class QueueSubscription {
         nothingNew();
     }
 
-    @Nullable
-    QueueDelivery find(String broker) {
+    private @Nullable QueueDelivery find(String broker) {
         for (int i = 0; i < deliveries.size(); i++) {
             if (deliveries.get(i).broker().equals(broker)) {
                 return deliveries.get(i);
@@ -269,9 +266,7 @@ public final class QueueSubscription {
     QueueDelivery at(String broker) {
         QueueDelivery delivery = find(broker);
         if (delivery == null) {
-            QueueMerge merge = session.mergeOf(this, broker);
-            delivery = new QueueDelivery(session, this, broker, merge);
-            merge.add(delivery);
+            delivery = merges.open(this, broker);
             deliveries = Stream.concat(deliveries.stream(), Stream.of(delivery)).toList();
         }
         return delivery;
@@ -299,12 +294,21 @@ public final class QueueSubscription {
         return end == StartPoint.UNKNOWN ? from.at(broker) : end;
     }
 
+    /**
+     * The other subscriptions that get a message, if the receiver is sent one copy for all of them [MQTT-3.3.5-1].
+     *
+     * @param position log position of the message; {@link Long#MAX_VALUE} to ignore where the subscriptions start
+     */
+    List<QueueSubscription> overlapping(Message message, long position, String broker) {
+        return merges.overlapping(this, message, position, broker);
+    }
+
     /** The options for one copy that also serves other subscriptions. */
     List<SubscriptionOptions> optionsWith(List<QueueSubscription> others) {
         return others.isEmpty()
-                ? List.of(options)
+                ? options
                 : Stream.concat(Stream.of(this), others.stream())
-                        .map(each -> each.options)
+                        .map(each -> each.options.get(0))
                         .toList();
     }
 

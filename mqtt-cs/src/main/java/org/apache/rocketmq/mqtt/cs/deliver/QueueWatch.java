@@ -27,7 +27,7 @@ final class QueueWatch implements QueueListener {
     private final QueueName name;
     private final LightQueues queues;
     private final EventExecutor loop;
-    private final List<QueueSubscription> subscriptions = new ArrayList<>(1);
+    private final List<Subscriber> subscriptions = new ArrayList<>(1);
     private @Nullable Map<String, SharedQueue> queueByBroker;
     /** The earliest start point of all subscriptions. */
     StartPoint from;
@@ -42,7 +42,36 @@ final class QueueWatch implements QueueListener {
     /** From {@link #reportNextChange} until {@link #applyChange}. */
     private boolean awaitsChange;
 
-    QueueWatch(QueueSubscription first, LightQueues queues, EventExecutor loop, Queue<QueueWatch> changedWatches) {
+    /** One session's subscription to the queue. */
+    abstract static class Subscriber {
+
+        final QueueName queue;
+        final StartPoint from;
+
+        /** Null unless the subscriber is attached to its event loop. */
+        @Nullable
+        QueueWatch watch;
+
+        private int index;
+
+        Subscriber(QueueName queue, StartPoint from) {
+            this.queue = queue;
+            this.from = from;
+        }
+
+        /** Whether it needs messages that were stored before it came. */
+        abstract boolean isResumed();
+
+        abstract void messagesArrived(SharedQueue shared);
+
+        /** The store has looked for messages and found no new ones. */
+        abstract void nothingNew();
+
+        /** The queue may have an earlier next message than the subscriber knows; see {@link #reportNextChange}. */
+        abstract void changed();
+    }
+
+    QueueWatch(Subscriber first, LightQueues queues, EventExecutor loop, Queue<QueueWatch> changedWatches) {
         this.changedWatches = changedWatches;
         this.name = first.queue;
         this.queues = queues;
@@ -57,7 +86,7 @@ final class QueueWatch implements QueueListener {
         return includesStored ? queues.resume(name, from, this, executor) : queues.watch(name, from, this, executor);
     }
 
-    void add(QueueSubscription subscription) {
+    void add(Subscriber subscription) {
         if (!covers(subscription.from) || (subscription.isResumed() && !includesStored)) {
             from = earliest(subscription.from);
             includesStored |= subscription.isResumed();
@@ -73,8 +102,8 @@ final class QueueWatch implements QueueListener {
     }
 
     /** @return whether that was the last subscription; the watch is closed then */
-    boolean remove(QueueSubscription subscription) {
-        QueueSubscription last = subscriptions.remove(subscriptions.size() - 1);
+    boolean remove(Subscriber subscription) {
+        Subscriber last = subscriptions.remove(subscriptions.size() - 1);
         if (last != subscription) {
             last.index = subscription.index;
             subscriptions.set(last.index, last);
@@ -104,7 +133,7 @@ final class QueueWatch implements QueueListener {
             queueByBroker = new HashMap<>(2);
         }
         queueByBroker.put(queue.broker(), queue);
-        for (QueueSubscription subscription : subscriptions) {
+        for (Subscriber subscription : subscriptions) {
             subscription.messagesArrived(queue);
         }
     }
@@ -133,14 +162,14 @@ final class QueueWatch implements QueueListener {
 
     void applyChange() {
         awaitsChange = false;
-        for (QueueSubscription subscription : subscriptions) {
+        for (Subscriber subscription : subscriptions) {
             subscription.changed();
         }
     }
 
     @Override
     public void onNothingNew() {
-        for (QueueSubscription subscription : subscriptions) {
+        for (Subscriber subscription : subscriptions) {
             subscription.nothingNew();
         }
     }

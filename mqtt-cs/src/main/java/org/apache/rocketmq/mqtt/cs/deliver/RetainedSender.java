@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,7 +46,9 @@ public final class RetainedSender extends MessageSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedSender.class);
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
+    private final InflightWindow window;
+    private final SourceScheduler sources;
     private final ArrayDeque<RetainedQuery> withPage = new ArrayDeque<>(2);
     private final ArrayDeque<RetainedQuery> withoutPage = new ArrayDeque<>(2);
     private int pageBytes;
@@ -58,9 +62,11 @@ public final class RetainedSender extends MessageSource {
     private boolean delivering;
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
 
-    RetainedSender(SessionDelivery session) {
-        this.session = session;
-        this.retryDelay = session.loop.settings.retryMin();
+    RetainedSender(DeliveryContext context, InflightWindow window, SourceScheduler sources) {
+        this.context = context;
+        this.window = window;
+        this.sources = sources;
+        this.retryDelay = context.loop.settings.retryMin();
     }
 
     /**
@@ -99,7 +105,7 @@ public final class RetainedSender extends MessageSource {
             if (starting) {
                 return; // the store answered at once, and the loop below goes on
             }
-            if (session.isClosed()) {
+            if (context.isClosed()) {
                 giveUp();
                 return;
             }
@@ -117,9 +123,7 @@ public final class RetainedSender extends MessageSource {
             query.pauseLive();
             // needs memory beside the pages that are there
             int limit = Math.min(pageLimit(query.subscription), MAX_PAGE_BYTES - MIN_PAGE_BYTES - pageBytes);
-            PortCall.call(
-                    session.channel,
-                    () -> store.find(query.filter, null, Math.max(1, limit)),
+            context.call(() -> store.find(query.filter, null, Math.max(1, limit)),
                     found -> answered(query, found),
                     fault -> {
                         LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
@@ -166,16 +170,16 @@ public final class RetainedSender extends MessageSource {
     }
 
     private void send(RetainedQuery query) {
-        if (session.isClosed() || query.subscription.isClosed() || query.isEmpty()) {
+        if (context.isClosed() || query.subscription.isClosed() || query.isEmpty()) {
             end(query);
             return;
         }
         if (withPage.size() + withoutPage.size() >= MAX_QUERIES) {
             removeOldest(query.subscription);
         }
-        session.loop.meters.retainedQueries.up();
+        context.meters.retainedQueries.up();
         (query.hasPage() ? withPage : withoutPage).add(query);
-        session.ready(this);
+        sources.ready(this);
     }
 
     private void removeOldest(QueueSubscription subscription) {
@@ -183,7 +187,7 @@ public final class RetainedSender extends MessageSource {
                 .filter(query -> query.subscription == subscription)
                 .findFirst()
                 .ifPresent(query -> {
-                    session.loop.meters.retainedNotRepeated.increment();
+                    context.meters.retainedNotRepeated.increment();
                     remove(query);
                 });
     }
@@ -199,7 +203,7 @@ public final class RetainedSender extends MessageSource {
                 .toList()
                 .forEach(this::remove);
         if (!withoutPage.isEmpty()) {
-            session.ready(this);
+            sources.ready(this);
         }
     }
 
@@ -215,7 +219,7 @@ public final class RetainedSender extends MessageSource {
             reading = false;
         }
         if (withPage.remove(query) || withoutPage.remove(query)) {
-            session.loop.meters.retainedQueries.down();
+            context.meters.retainedQueries.down();
         }
         end(query);
     }
@@ -229,7 +233,7 @@ public final class RetainedSender extends MessageSource {
             if (deduplicator.missing().isEmpty()) {
                 query.subscription.deduplicator = null;
             } else {
-                session.loop.schedule(LIVE_TIMEOUT, () -> sendMissing(query, deduplicator));
+                context.schedule(LIVE_TIMEOUT, () -> sendMissing(query, deduplicator));
             }
         }
     }
@@ -255,7 +259,7 @@ public final class RetainedSender extends MessageSource {
         int used = 0;
         stopReason = StopReason.IDLE;
         while (stopReason == StopReason.IDLE && (!withPage.isEmpty() || (!reading && !withoutPage.isEmpty()))) {
-            if (used == max || !session.output.isWritable()) {
+            if (used == max || !context.output.isWritable()) {
                 stopReason = StopReason.YIELDED;
             } else if (withPage.isEmpty() ? readPage(withoutPage.element()) : sendNext(withPage.element())) {
                 used++;
@@ -273,18 +277,20 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         Qos qos = next.qos().min(query.subscription.granted); // [MQTT-3.8.4-6]
-        if (session.packets.omission(next, next.properties().expiresAtMillis(), qos, query.subscription.options)
+        if (context.omissions.check(next, next.properties().expiresAtMillis(), qos, query.subscription.options)
                 != null) {
             query.sent();
             return false;
         }
-        if (qos != Qos.AT_MOST_ONCE && (session.windowRoom() == 0 || !session.hasMemoryFor(next))) {
-            stopReason = session.windowRoom() == 0 ? StopReason.WINDOW_FULL : StopReason.MEMORY_FULL;
+        if (qos != Qos.AT_MOST_ONCE && (window.room() == 0 || !window.hasMemoryFor(next))) {
+            stopReason = window.room() == 0 ? StopReason.WINDOW_FULL : StopReason.MEMORY_FULL;
             return false;
         }
         query.sent();
         lastMessageSize = next.weight();
-        session.deliver(next, qos, query.subscription.options);
+        context.meters.retainedDelivered.increment();
+        Delivery.Held source = new Delivery.Held(next);
+        context.output.write(OutgoingMessage.single(next, qos, window.add(qos, source), source, query.subscription.options));
         return true;
     }
 
@@ -301,15 +307,13 @@ public final class RetainedSender extends MessageSource {
 
     /** @return false if the window is full */
     private boolean readPage(RetainedQuery query) {
-        if (query.subscription.granted != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
+        if (query.subscription.granted != Qos.AT_MOST_ONCE && window.room() == 0) {
             stopReason = StopReason.WINDOW_FULL; // a page that cannot be sent must not use memory
             return false;
         }
         reading = true;
         query.pauseLive();
-        PortCall.call(
-                session.channel,
-                () -> query.store.find(query.filter, query.after, pageLimit(query.subscription)),
+        context.call(() -> query.store.find(query.filter, query.after, pageLimit(query.subscription)),
                 found -> pageRead(query, found),
                 fault -> retryLater(query, fault));
         return true;
@@ -317,9 +321,9 @@ public final class RetainedSender extends MessageSource {
 
     /** How many bytes can probably be sent at once. */
     private int pageLimit(QueueSubscription subscription) {
-        long room = session.output.writableBytes();
+        long room = context.output.writableBytes();
         if (subscription.granted != Qos.AT_MOST_ONCE) {
-            room = Math.min(room, (long) session.windowRoom() * lastMessageSize);
+            room = Math.min(room, (long) window.room() * lastMessageSize);
         }
         return (int) Math.max(MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, room));
     }
@@ -331,7 +335,7 @@ public final class RetainedSender extends MessageSource {
             pageBytes += query.pageBytes();
             withPage.add(query);
         }
-        retryDelay = session.loop.settings.retryMin();
+        retryDelay = context.loop.settings.retryMin();
         readDone();
     }
 
@@ -347,18 +351,18 @@ public final class RetainedSender extends MessageSource {
                 query.after,
                 retryDelay.toMillis(),
                 fault);
-        session.loop.meters.retainedReadRetries.increment();
-        retry = session.loop.schedule(retryDelay, () -> {
+        context.meters.retainedReadRetries.increment();
+        retry = context.schedule(retryDelay, () -> {
             retry = null;
             readDone();
         });
-        retryDelay = session.loop.nextRetry(retryDelay);
+        retryDelay = context.loop.nextRetry(retryDelay);
     }
 
     private void readDone() {
         reading = false;
         if (!delivering) {
-            session.ready(this);
+            sources.ready(this);
         }
     }
 }

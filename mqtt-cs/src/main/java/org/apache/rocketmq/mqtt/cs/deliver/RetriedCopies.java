@@ -12,35 +12,37 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetriedCopies {
 
-    private final SessionDelivery session;
-    private final QueueDelivery source;
+    private final DeliveryContext context;
+    private final RetryQueue retries;
+    private final Runnable onDue;
     private long delayedOffset = -1;
     private long checkedOffset = -1;
     private @Nullable Future<?> delay;
 
-    RetriedCopies(SessionDelivery session, QueueDelivery source) {
-        this.session = session;
-        this.source = source;
+    /** @param onDue called when a delay has passed */
+    RetriedCopies(DeliveryContext context, RetryQueue retries, Runnable onDue) {
+        this.context = context;
+        this.retries = retries;
+        this.onDue = onDue;
     }
 
-    /** Whether a copy must wait. Those from before the client connected again need not. */
-    boolean mustWait(StoredMessage copy) {
+    /** @param isOld whether the copy is from before the client connected again: then it has no delay of its own */
+    boolean mustWait(StoredMessage copy, boolean isOld) {
         if (delayedOffset != copy.offset()) {
             delayedOffset = copy.offset();
-            boolean isOld = source.subscription.mayBeOfAbsence(copy, source.broker());
-            waitFor(isOld ? Duration.ZERO : session.ackTimeouts.retryDelay(copy));
+            waitFor(isOld ? Duration.ZERO : retries.retryDelay(copy));
         }
         if (delay == null) {
-            waitFor(session.ackTimeouts.catchUpDelay());
+            waitFor(retries.catchUpDelay());
         }
         return delay != null;
     }
 
     private void waitFor(Duration time) {
         if (!time.isZero()) {
-            delay = session.loop.schedule(time, () -> {
+            delay = context.schedule(time, () -> {
                 delay = null;
-                source.onReady();
+                onDue.run();
             });
         }
     }
@@ -49,7 +51,7 @@ final class RetriedCopies {
     boolean isAcknowledged(StoredMessage copy) {
         boolean isChecked = checkedOffset == copy.offset();
         checkedOffset = copy.offset();
-        return !isChecked && session.ackTimeouts.isAcknowledged(copy);
+        return !isChecked && retries.isAcknowledged(copy);
     }
 
     void close() {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,78 +13,141 @@ import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages of one session to its channel. A message of QoS 2 waits until the session store has recorded it, and all
- * later ones wait behind it. Event loop only.
+ * Writes the messages of one session to its outlet. A message of QoS 2 waits until the session store has recorded it,
+ * and all later ones wait behind it. Event loop only; ends with the session.
  */
 final class SessionOutput {
 
-    private final Channel channel;
-    private final @Nullable SessionWriter writer;
-    /** Packets that wait until the first of them is recorded; null if none wait. */
-    private @Nullable List<Supplier<?>> unrecorded;
+    private final Outlet outlet;
+    private final Receiver receiver;
+    private final SessionWriter writer;
+    private final DeliveryMeters meters;
+    private final Tracer tracer;
+
+    /** Messages that wait until the first of them is recorded; null if none wait. */
+    private @Nullable List<Unrecorded> unrecorded;
 
     private long unrecordedBytes;
+    private boolean closed;
 
-    SessionOutput(Channel channel, @Nullable SessionWriter writer) {
-        this.channel = channel;
+    private record Unrecorded(OutgoingMessage message, BooleanSupplier isOfSession) {}
+
+    SessionOutput(Outlet outlet, Receiver receiver, SessionWriter writer, DeliveryMeters meters, Tracer tracer) {
+        this.outlet = outlet;
+        this.receiver = receiver;
         this.writer = writer;
+        this.meters = meters;
+        this.tracer = tracer;
+    }
+
+    /** Writes a message, or keeps it if it, or one before it, must be recorded first. */
+    void write(OutgoingMessage message) {
+        count(message);
+        if (unrecorded != null || (message.qos() == Qos.EXACTLY_ONCE && writer.isStored())) {
+            keep(message, () -> true);
+        } else {
+            outlet.send(message);
+        }
     }
 
     /**
-     * Writes a message, or keeps it if it, or one before it, must be recorded first.
+     * Writes a message that the store is moving to this session, when that is recorded.
      *
-     * @param packet returns null if the message turns out to belong to another client
+     * @param isOfSession asked then; false if the message turns out to belong to another session
      */
-    void write(Qos qos, int size, Supplier<?> packet) {
-        if (unrecorded == null && writer != null && qos == Qos.EXACTLY_ONCE) {
+    void writeWhenMoved(OutgoingMessage message, BooleanSupplier isOfSession) {
+        count(message);
+        keep(message, isOfSession);
+    }
+
+    private void keep(OutgoingMessage message, BooleanSupplier isOfSession) {
+        if (unrecorded == null) {
             unrecorded = new ArrayList<>();
         }
-        if (unrecorded == null) {
-            send(packet.get());
-        } else {
-            unrecorded.add(packet);
-            unrecordedBytes += size;
+        unrecorded.add(new Unrecorded(message, isOfSession));
+        unrecordedBytes += message.message().weight();
+    }
+
+    /** Writes a message of an earlier connection, which is recorded already. */
+    void repeat(OutgoingMessage message) {
+        meters.redelivered.increment();
+        trace(message);
+        outlet.send(message);
+    }
+
+    void repeatRelease(int packetId) {
+        outlet.sendRelease(packetId);
+    }
+
+    private void count(OutgoingMessage message) {
+        if (receiver.isClient()) {
+            meters.delivered(message.qos()).increment();
+            trace(message);
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
-    void send(@Nullable Object packet) {
-        if (packet != null) {
-            channel.write(packet, channel.voidPromise());
+    private void trace(OutgoingMessage sent) {
+        if (tracer.isActive()) {
+            tracer.add(TraceStep.ofPublish(
+                    TraceStep.Kind.SENT, receiver.id(), sent.message().topic(), sent.qos(), sent.packetId()));
         }
     }
 
-    /** Whether packets wait. The session must deliver nothing then. */
+    void flush() {
+        outlet.flush();
+    }
+
+    /** Whether messages wait. The session must deliver nothing then. */
     boolean isWaiting() {
         return unrecorded != null;
     }
 
-    /** Records the packets that wait, sends them and runs the callback. */
+    /** Records the messages that wait, sends them and runs the callback. */
     void record(Runnable onSent) {
-        if (unrecorded != null && writer != null) {
-            writer.flush(() -> {
-                if (unrecorded != null) { // otherwise the session has ended
-                    List<Supplier<?>> recorded = unrecorded;
-                    close();
-                    recorded.forEach(packet -> send(packet.get()));
-                    channel.flush();
-                    onSent.run();
+        writer.flush(() -> {
+            List<Unrecorded> recorded = unrecorded;
+            if (recorded != null) { // otherwise the session has ended
+                dropUnrecorded();
+                for (Unrecorded each : recorded) {
+                    if (each.isOfSession.getAsBoolean()) {
+                        outlet.send(each.message);
+                    }
                 }
-            });
-        }
+                outlet.flush();
+                onSent.run();
+            }
+        });
     }
 
+    /** Whether the receiver takes further messages, and those that wait leave room for them. */
     boolean isWritable() {
-        return channel.isWritable() && unrecordedBytes <= channel.bytesBeforeUnwritable();
+        return outlet.isWritable() && (unrecorded == null || unrecordedBytes <= outlet.writableBytes());
     }
 
-    /** How many bytes can be written until the channel is no longer writable. */
+    /** Whether the receiver does not take what was written. */
+    boolean isCongested() {
+        return !outlet.isWritable();
+    }
+
     long writableBytes() {
-        return Math.max(0, channel.bytesBeforeUnwritable() - unrecordedBytes);
+        return Math.max(0, outlet.writableBytes() - unrecordedBytes);
     }
 
-    /** Drops the packets that wait. */
+    /** See {@link Outlet#mayHaveUnreadAcknowledgements}. */
+    boolean mayHaveUnreadAcknowledgements() {
+        return outlet.mayHaveUnreadAcknowledgements();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
     void close() {
+        closed = true;
+        dropUnrecorded();
+    }
+
+    private void dropUnrecorded() {
         unrecorded = null;
         unrecordedBytes = 0;
     }

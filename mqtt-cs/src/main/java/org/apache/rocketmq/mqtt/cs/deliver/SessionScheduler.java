@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +18,24 @@ final class SessionScheduler implements Runnable {
 
     private final EventExecutor loop;
     /** Sessions with something to deliver, each at most once. */
-    private final ArrayDeque<SessionDelivery> ready = new ArrayDeque<>();
+    private final ArrayDeque<Session> ready = new ArrayDeque<>();
 
     private boolean scheduled; // or running
     private long nowMillis;
+
+    interface Session {
+
+        /** Delivers a few messages, and returns their number. */
+        int deliverBatch();
+
+        SessionOwner owner();
+    }
 
     SessionScheduler(EventExecutor loop) {
         this.loop = loop;
     }
 
-    void add(SessionDelivery session) {
+    void add(Session session) {
         assert loop.inEventLoop();
         ready.add(session);
         if (!scheduled) {
@@ -54,11 +63,11 @@ final class SessionScheduler implements Runnable {
         }
     }
 
-    private static int deliver(SessionDelivery session) {
+    private static int deliver(Session session) {
         try {
             return session.deliverBatch();
         } catch (RuntimeException e) {
-            session.channel.pipeline().fireExceptionCaught(e); // a bug in the gateway ends this session alone
+            session.owner().fail(e); // a bug in the gateway ends this session alone
             return 0;
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedSubscription extends MessageSource implements GroupMember {
 
-    private final SessionDelivery session;
+    private final DeliveryContext context;
+    private final InflightWindow window;
+    private final SourceScheduler sources;
     private final SharedGroup group;
-    private final int window;
     private final ArrayDeque<GroupMessage> waiting = new ArrayDeque<>();
     /** Messages of QoS 1 by packet id. */
     private final Map<Integer, GroupMessage> unacknowledged = new HashMap<>();
@@ -46,14 +48,14 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     private boolean stopped;
     private boolean closed;
 
-    SharedSubscription(SessionDelivery session, SharedGroup group, int window, Subscription wanted) {
-        this.session = session;
-        this.group = group;
+    SharedSubscription(
+            DeliveryContext context, InflightWindow window, SourceScheduler sources, SharedGroup group, Subscription wanted) {
+        this.context = context;
         this.window = window;
+        this.sources = sources;
+        this.group = group;
         this.wanted = wanted;
-        this.removal = session.writer == null
-                ? new GroupRemoval(session, this::mustLeaveGroup, this::removed, this::refused)
-                : null;
+        this.removal = isStored() ? null : new GroupRemoval(context, this::mustLeaveGroup, this::removed, this::refused);
     }
 
     @Override
@@ -63,12 +65,12 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     @Override
     public int window() {
-        return window;
+        return context.receiver.window();
     }
 
     @Override
     public boolean isStored() {
-        return session.writer != null;
+        return context.writer.isStored();
     }
 
     /** Sets the QoS and the options for the following messages. */
@@ -78,7 +80,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     @Override
     public void take(List<GroupMessage> messages) {
-        PortCall.execute(session.loop.executor, () -> PortCall.run(() -> taken(messages), session.channel));
+        context.execute(() -> taken(messages));
     }
 
     private void taken(List<GroupMessage> messages) {
@@ -95,8 +97,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     private void ready(List<GroupMessage> messages) {
         waiting.addAll(messages);
-        session.ackTimeouts.start(); // other messages may fill the window
-        session.ready(this);
+        window.startTimeouts(); // other messages may fill the window
+        sources.ready(this);
     }
 
     private boolean mustLeaveGroup(GroupMessage message) {
@@ -130,17 +132,17 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             GroupMessage next = waiting.element();
             boolean isRemoved = removed.contains(next);
             Qos qos = isRemoved ? Qos.EXACTLY_ONCE : next.qos().min(wanted.qos()); // [MQTT5-4.8.2-3]
-            if (delivered == max || !session.output.isWritable()) {
+            if (delivered == max || !context.output.isWritable()) {
                 stopReason = StopReason.YIELDED;
                 return delivered;
-            } else if (qos == Qos.EXACTLY_ONCE && session.writer == null && !isRemoved) { // its QoS has just changed
+            } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) { // its QoS has just changed
                 waiting.remove();
                 group.returned(this, next, Reason.UNSENT);
-            } else if (session.packets.omission(next.message(), next.expiresAtMillis(), qos, wanted.options())
+            } else if (context.omissions.check(next.message(), next.expiresAtMillis(), qos, List.of(wanted.options()))
                     != null) {
                 waiting.remove();
                 group.returned(this, next, Reason.TOO_LARGE);
-            } else if (qos != Qos.AT_MOST_ONCE && session.windowRoom() == 0) {
+            } else if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
                 stopReason = StopReason.WINDOW_FULL;
                 return delivered;
             } else {
@@ -159,37 +161,38 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             group.done(this, message);
             return;
         }
-        Delivery delivery = session.inflight().add(qos, message.source(), session.loop.scheduler.nowMillis());
-        session.ackTimeouts.start();
+        Delivery delivery = window.addUnstored(qos, message.source());
         int packetId = delivery.packetId();
         if (qos == Qos.AT_LEAST_ONCE) {
             unacknowledged.put(packetId, message);
             write(message, qos, packetId);
-        } else if (session.writer == null) {
+        } else if (!isStored()) {
             removed.remove(message);
             write(message, qos, packetId);
             group.done(this, message);
         } else {
-            session.writer.add(message.taken(delivery));
+            context.writer.add(message.taken(delivery));
             moving++;
-            Supplier<?> packet = session.packets.ofGroup(message, qos, packetId, wanted.options());
-            session.write(message.message(), qos, () -> isMoved(message, packetId) ? packet.get() : null);
+            context.output.writeWhenMoved(outgoing(message, qos, packetId), () -> isMoved(message, packetId));
         }
     }
 
     private void write(GroupMessage message, Qos qos, int packetId) {
-        session.write(message.message(), qos, session.packets.ofGroup(message, qos, packetId, wanted.options()));
+        context.output.write(outgoing(message, qos, packetId));
+    }
+
+    private OutgoingMessage outgoing(GroupMessage message, Qos qos, int packetId) {
+        return OutgoingMessage.single(message.message(), qos, packetId, message.source(), List.of(wanted.options()));
     }
 
     /** Whether a message of QoS 2 belongs to this session now. Otherwise its group gives it to another member. */
     private boolean isMoved(GroupMessage message, int packetId) {
         moving--;
-        boolean isMoved = session.writer == null || session.writer.wasTaken(packetId);
+        boolean isMoved = context.writer.wasTaken(packetId);
         if (isMoved) {
             group.done(this, message);
         } else {
-            session.inflight().remove(packetId);
-            session.windowMoved();
+            window.cancel(packetId);
             group.returned(this, message, Reason.UNSENT);
         }
         leaveIfIdle();

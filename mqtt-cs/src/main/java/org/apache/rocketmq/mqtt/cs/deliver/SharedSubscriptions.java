@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The shared subscriptions of one session, with those that ended while messages were in flight. Event loop only. */
-final class SharedSubscriptions {
+final class SharedSubscriptions implements AckListener {
 
     /** Most clients have none. */
     private List<SharedSubscription> all = List.of();
@@ -17,28 +17,29 @@ final class SharedSubscriptions {
         return subscription;
     }
 
-    boolean exist() {
+    @Override
+    public boolean isActive() {
         return !all.isEmpty();
     }
 
-    /** The client has acknowledged a message. Returns false if the message is not one of QoS 1 from a group. */
-    boolean completed(int packetId) {
-        return !all.isEmpty() && all.stream().anyMatch(each -> each.completed(packetId));
-    }
-
-    /** The client does not acknowledge a message. Returns false if the message is not one of QoS 1 from a group. */
-    boolean giveBack(int packetId) {
-        return !all.isEmpty() && all.stream().anyMatch(each -> each.giveBack(packetId));
-    }
-
-    /** The client does not acknowledge a message of any subscription in time. */
-    void stall() {
-        all.forEach(SharedSubscription::stall);
-    }
-
-    /** The client has acknowledged a message of any subscription. */
-    void proceed() {
+    @Override
+    public boolean completed(int packetId) {
+        if (all.isEmpty()) {
+            return false;
+        }
+        boolean isOfGroup = all.stream().anyMatch(each -> each.completed(packetId));
         all.forEach(SharedSubscription::proceed);
+        return isOfGroup;
+    }
+
+    @Override
+    public boolean timedOut(int packetId) {
+        return all.stream().anyMatch(each -> each.giveBack(packetId));
+    }
+
+    @Override
+    public void stalled() {
+        all.forEach(SharedSubscription::stall);
     }
 
     void close() {

@@ -1,13 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import java.util.ArrayDeque;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which message source of a session delivers next. Event loop only; ends with the session. */
-final class SourceScheduler {
+/**
+ * Lets the message sources of one session deliver in rotation. Keeps no messages for a receiver that does not read or
+ * does not acknowledge: its sources stop, and continue in the order in which they stopped. Event loop only; ends with
+ * the session.
+ */
+final class SourceScheduler implements SessionScheduler.Session {
+
+    private static final int MESSAGES_PER_BATCH = 64;
+
+    private final DeliveryContext context;
+    private final SessionOutput output;
+    private final InflightWindow window;
+    private final Runnable onOutput;
 
     private final ArrayDeque<MessageSource> ready = new ArrayDeque<>(2);
     /** Sources that wait for a place in the in-flight window. */
@@ -16,13 +28,97 @@ final class SourceScheduler {
     /** Only the retained messages wait for memory. */
     private @Nullable MessageSource withoutMemory;
 
-    private final Counter windowsFull;
     private boolean preferBlocked;
     private boolean isWindowFull;
 
-    /** @param windowsFull counts how often a full window stops the delivery */
-    SourceScheduler(Counter windowsFull) {
-        this.windowsFull = windowsFull;
+    private boolean isPaused;
+    /** Whether the session waits for its turn in the {@link SessionScheduler}. */
+    private boolean isScheduled;
+
+    /** @param onOutput called when a batch of messages has been written */
+    SourceScheduler(DeliveryContext context, InflightWindow window, Runnable onOutput) {
+        this.context = context;
+        this.output = context.output;
+        this.window = window;
+        this.onOutput = onOutput;
+    }
+
+    /** A source may have messages to deliver. */
+    void ready(MessageSource source) {
+        if (!output.isClosed() && add(source)) {
+            schedule();
+        }
+    }
+
+    /** The receiver has acknowledged a message, so the window has room again, and there may be memory. */
+    void windowMoved() {
+        MessageSource next = withoutMemory;
+        withoutMemory = null;
+        if ((next != null && add(next)) || !blocked.isEmpty()) {
+            schedule();
+        }
+    }
+
+    /** No source delivers until {@link #resume}. */
+    void pause() {
+        isPaused = true;
+    }
+
+    void resume() {
+        isPaused = false;
+        schedule();
+    }
+
+    /** Asks for a turn on the event loop, if a source can deliver. */
+    void schedule() {
+        if (!isScheduled && hasNext() && !isPaused && !output.isWaiting() && output.isWritable()) {
+            isScheduled = true;
+            context.loop.scheduler.add(this);
+        }
+    }
+
+    @Override
+    public int deliverBatch() {
+        isScheduled = false;
+        if (isPaused || output.isWaiting()) {
+            return 0; // the end of either schedules the session again
+        }
+        int left = MESSAGES_PER_BATCH;
+        while (left > 0 && output.isWritable()) {
+            MessageSource next = next(window.room() > 0);
+            if (next == null) {
+                break;
+            }
+            left -= next.deliver(left);
+            if (!output.isClosed()) {
+                reschedule(next);
+            }
+        }
+        int delivered = MESSAGES_PER_BATCH - left;
+        if (output.isWaiting()) {
+            output.record(this::afterOutput);
+        }
+        if (delivered > 0) {
+            output.flush();
+        }
+        afterOutput();
+        return delivered;
+    }
+
+    private void afterOutput() {
+        schedule();
+        onOutput.run();
+    }
+
+    @Override
+    public SessionOwner owner() {
+        return context.owner;
+    }
+
+    void close() {
+        ready.clear();
+        blocked.clear();
+        withoutMemory = null;
     }
 
     /**
@@ -30,7 +126,7 @@ final class SourceScheduler {
      *
      * @return false if the source is scheduled already
      */
-    boolean add(MessageSource source) {
+    private boolean add(MessageSource source) {
         if (source.scheduled && !(source.stopReason == StopReason.WINDOW_FULL && blocked.remove(source))) {
             return false;
         }
@@ -40,14 +136,14 @@ final class SourceScheduler {
     }
 
     /** Schedules a source again after it has delivered, unless it is idle. */
-    void reschedule(MessageSource source) {
+    private void reschedule(MessageSource source) {
         if (source.stopReason == StopReason.YIELDED) {
             add(source);
         } else if (source.stopReason == StopReason.WINDOW_FULL && !source.scheduled) {
             source.scheduled = true;
             if (!isWindowFull) {
                 isWindowFull = true;
-                windowsFull.increment();
+                context.meters.windowsFull.increment();
             }
             blocked.add(source);
         } else if (source.stopReason == StopReason.MEMORY_FULL) {
@@ -55,24 +151,12 @@ final class SourceScheduler {
         }
     }
 
-    /**
-     * The client has acknowledged a message, so the window has room again, and there may be memory.
-     *
-     * @return whether a source has waited for that
-     */
-    boolean windowMoved() {
-        MessageSource next = withoutMemory;
-        withoutMemory = null;
-        return (next != null && add(next)) || !blocked.isEmpty();
-    }
-
-    boolean hasNext(boolean windowHasRoom) {
-        return !ready.isEmpty() || (!blocked.isEmpty() && windowHasRoom);
+    private boolean hasNext() {
+        return !ready.isEmpty() || (!blocked.isEmpty() && window.room() > 0);
     }
 
     /** Removes and returns the next source. Ready and blocked sources alternate while the window has room. */
-    @Nullable
-    MessageSource next(boolean windowHasRoom) {
+    private @Nullable MessageSource next(boolean windowHasRoom) {
         boolean fromBlocked = !blocked.isEmpty() && windowHasRoom && (preferBlocked || ready.isEmpty());
         preferBlocked = !fromBlocked;
         isWindowFull &= !windowHasRoom;

@@ -12,6 +12,7 @@ public record EventLoopServices(
         NodeServices node,
         EventExecutor executor,
         EventLoopDelivery delivery,
+        FrameCache frames,
         PendingRequests.OfLoop pendingRequests,
         CommitTimer commits,
         PendingFlushes flushes,
@@ -30,6 +31,7 @@ public record EventLoopServices(
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),
+                new FrameCache(),
                 new PendingRequests.OfLoop(node.settings()),
                 new CommitTimer(node.ports().sessions(), executor, node.settings()),
                 new PendingFlushes(executor),
@@ -41,5 +43,6 @@ public record EventLoopServices(
     /** To be called after the last session has ended. */
     public void close() {
         delivery.close();
+        frames.close();
     }
 }

@@ -109,7 +109,7 @@ final class Session {
         }
         startTimeout = connection.schedule(this::refuse, node.settings().metadataTimeout());
         if (owned.claimed().isPresent()) {
-            Absence absence = new Absence(queues, ((ChannelOwner) ownership.owner()).channel());
+            Absence absence = new Absence(queues, ownership.owner());
             absence.end(
                     () -> writer.flush(() -> {
                         events.connected();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -126,17 +128,17 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
-        return new SessionDelivery(
-                loop.delivery(),
+        MqttOutlet outlet = new MqttOutlet(
                 channel,
-                client.id(),
-                writer.isStored() ? writer : null,
+                loop.frames(),
                 client.dialect().isMqtt5()
                         ? new PublishEncoder(maxPacketSize, (int) requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0))
                         : null,
-                client.dialect().isBridge(),
-                (int) requested.number(
-                        Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT));
+                client.dialect().isBridge());
+        int receiveMaximum = (int) requested.number(
+                Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
+        Receiver receiver = outlet.receiver(client.id(), loop.node().settings(), receiveMaximum);
+        return new SessionDelivery(loop.delivery(), new ChannelOwner(channel), outlet, receiver, writer);
     }
 
     /**

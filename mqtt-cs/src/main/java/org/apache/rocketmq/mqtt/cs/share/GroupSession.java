@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import io.netty.util.concurrent.EventExecutor;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -44,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * One connection of a group to its stored session. Works like the session of a client: claims it, which ends the connection
  * of any other gateway, continues at the stored position, and stores which messages are in flight. Event loop only.
  */
-final class GroupSession extends ChannelDuplexHandler {
+final class GroupSession implements Outlet, SessionOwner {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
 
@@ -60,14 +68,16 @@ final class GroupSession extends ChannelDuplexHandler {
     private final GroupName name;
     private final EventLoopServices loop;
     private final Listener listener;
-    private final GroupChannel channel;
     private final SessionOwnership ownership;
     private final LightQueues queues;
     private final QueueName queue;
+    private @Nullable Claim claim;
     private @Nullable SessionWriter writer;
     private @Nullable SessionDelivery delivery;
     private OrderBy order = OrderBy.NONE;
     private boolean hadStoredMember;
+    private boolean writable = true;
+    private boolean isStarted;
     private boolean routed;
     private boolean ended;
 
@@ -91,16 +101,10 @@ final class GroupSession extends ChannelDuplexHandler {
         this.name = name;
         this.loop = loop;
         this.listener = listener;
-        this.channel = new GroupChannel(loop.node().settings().writeBufferHigh());
         this.queues = loop.node().ports().queues();
         this.queue = queues.queueOf(name.filter());
         this.ownership = new SessionOwnership(
-                loop,
-                new ChannelOwner(channel),
-                name.session(),
-                false,
-                longestExpiry(loop.node().settings()),
-                null);
+                loop, this, name.session(), false, longestExpiry(loop.node().settings()), null);
     }
 
     /** If this gateway fails, it cannot choose how long the group is kept. */
@@ -110,13 +114,11 @@ final class GroupSession extends ChannelDuplexHandler {
                 settings.sessionExpiry().toSeconds());
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // registering without a socket cannot fail
     void start() {
         if (ended) {
             return;
         }
-        channel.pipeline().addLast(this);
-        ((EventLoop) loop.executor()).register(channel);
+        isStarted = true;
         ownership.acquire(
                 owned -> {
                     if (owned == null) {
@@ -129,12 +131,14 @@ final class GroupSession extends ChannelDuplexHandler {
     }
 
     private void begin(Owned owned) {
-        Claim claim = owned.claimed().claim();
+        claim = owned.claimed().claim();
         SessionState stored = owned.claimed().state().after(owned.unwritten());
         List<SessionChange> first = firstChanges(stored);
         SessionState state = stored.after(first);
-        SessionWriter opened = loop.commits().open(claim, ownership.owner(), owned.unwritten(), this::failed);
-        SessionDelivery started = SessionDelivery.ofGroup(loop.delivery(), channel, claim, opened, MAX_IN_FLIGHT);
+        SessionWriter opened = loop.commits().open(claim, this, owned.unwritten(), this::failed);
+        // The members have time-outs of their own, so the group repeats nothing.
+        Receiver receiver = new Receiver(claim.client(), MAX_IN_FLIGHT, false, true, false, false);
+        SessionDelivery started = new SessionDelivery(loop.delivery(), this, this, receiver, opened);
         first.forEach(opened::add);
         writer = opened;
         delivery = started;
@@ -147,7 +151,7 @@ final class GroupSession extends ChannelDuplexHandler {
             }
             routed = true;
             if (state.subscriptions().containsKey(name.filter())) {
-                Absence absence = new Absence(queues, channel);
+                Absence absence = new Absence(queues, this);
                 absence.end(
                         () -> opened.flush( // members take messages that the store must know
                                 () -> resume(state, started, absence)),
@@ -188,7 +192,7 @@ final class GroupSession extends ChannelDuplexHandler {
     }
 
     private <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> then) {
-        PortCall.call(channel, port, then, this::failed);
+        PortCall.call(this, port, then, this::failed);
     }
 
     private void subscribe(StartPoint from, SessionWriter opened, SessionDelivery started) {
@@ -248,27 +252,55 @@ final class GroupSession extends ChannelDuplexHandler {
         return delivery == null || ended ? 0 : delivery.backlog();
     }
 
-    /** What the session delivers. */
     @Override
-    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        listener.received((GroupMessage) message);
+    public void send(OutgoingMessage outgoing) {
+        listener.received(new GroupMessage(
+                Objects.requireNonNull(claim),
+                outgoing.packetId(),
+                outgoing.qos(),
+                (Delivery.Queued) outgoing.source(), // a group subscribes to a queue, and to no retained messages
+                outgoing.message(),
+                outgoing.expiresAtMillis()));
     }
 
     @Override
-    public void flush(ChannelHandlerContext ctx) {
+    public void sendRelease(int packetId) {
+        // members take messages of QoS 2 over in one step, so the group has none to release
+    }
+
+    @Override
+    public void flush() {
         // the messages are given to the members together
     }
 
     /** Whether the session may deliver further messages. */
-    void setWritable(boolean writable) {
-        channel.setWritable(writable);
+    void setWritable(boolean now) {
+        boolean continues = now && !writable;
+        writable = now;
+        if (continues && delivery != null) {
+            delivery.writabilityChanged();
+        }
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (delivery != null && !ended) {
-            delivery.writabilityChanged();
-        }
+    public boolean isWritable() {
+        return writable && !ended;
+    }
+
+    /** The group has no buffer, but the limit also applies to messages of QoS 2 that wait until they are recorded. */
+    @Override
+    public long writableBytes() {
+        return isWritable() ? loop.node().settings().writeBufferHigh() : 0;
+    }
+
+    @Override
+    public boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options) {
+        return true; // each member checks the size for its client
+    }
+
+    @Override
+    public boolean mayHaveUnreadAcknowledgements() {
+        return false;
     }
 
     /** A member has finished a message. */
@@ -294,18 +326,31 @@ final class GroupSession extends ChannelDuplexHandler {
     }
 
     @Override
-    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == EndRequest.TAKEN_OVER) {
-            end(DisconnectReason.TAKEN_OVER, "another gateway has the group");
-        } else if (event == EndRequest.LEASE_LOST) {
-            end(DisconnectReason.LEASE_LOST, "another gateway may have the group");
+    public EventExecutor executor() {
+        return loop.executor();
+    }
+
+    @Override
+    public void end(EndRequest request) {
+        if (request == EndRequest.TAKEN_OVER) {
+            endOnLoop(DisconnectReason.TAKEN_OVER, "another gateway has the group");
+        } else if (request == EndRequest.LEASE_LOST) {
+            endOnLoop(DisconnectReason.LEASE_LOST, "another gateway may have the group");
         }
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
+    public void fail(Throwable fault) {
         LOG.error("group={} failed", name, fault);
-        end(DisconnectReason.INTERNAL_ERROR, fault.toString());
+        endOnLoop(DisconnectReason.INTERNAL_ERROR, fault.toString());
+    }
+
+    private void endOnLoop(DisconnectReason reason, String detail) {
+        if (executor().inEventLoop()) {
+            end(reason, detail);
+        } else {
+            PortCall.execute(executor(), () -> end(reason, detail));
+        }
     }
 
     private void failed(Throwable fault) {
@@ -333,14 +378,13 @@ final class GroupSession extends ChannelDuplexHandler {
      *
      * @param expirySeconds how long the store keeps it now; null: as long as when it began
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // closing without a socket cannot fail
     void close(DisconnectReason reason, @Nullable Long expirySeconds) {
         if (ended) {
             return;
         }
         ended = true;
-        if (!channel.isRegistered()) {
-            return; // not started
+        if (!isStarted) {
+            return;
         }
         if (writer == null || delivery == null) {
             ownership.cancel();
@@ -352,6 +396,5 @@ final class GroupSession extends ChannelDuplexHandler {
             }
             ownership.end(unwritten, reason, true, expirySeconds);
         }
-        channel.close();
     }
 }

@@ -42,12 +42,12 @@ final class CursorTest {
             fakes.tracer,
             new DeliveryMeters(fakes.meters),
             loopThatStandsStill.eventLoop());
-    private final SessionDelivery session = new SessionDelivery(loop, channel, new ClientId("c"), null);
+    private final SessionDelivery session = TestDelivery.to(channel, loop);
     private final HandMade queue = new HandMade();
     private final QueueSubscription subscription =
             session.subscribe(QUEUE, new StartPoint(Map.of("b", 1_000L)), Qos.AT_LEAST_ONCE);
     private final QueueDelivery cursor = subscription.at("b");
-    private final QueueMerge merge = session.mergeOf(subscription, "b");
+    private final QueueMerge merge = session.merges.mergeOf(subscription, "b");
 
     @BeforeEach
     void start() {

@@ -39,13 +39,7 @@ final class EventLoopDeliveryTest {
     }
 
     private QueueSubscription attach(Map<String, Long> marks) {
-        QueueSubscription subscription = new QueueSubscription(
-                new SessionDelivery(loop, channel, new ClientId("c"), null),
-                QUEUE,
-                new StartPoint(marks),
-                null,
-                Qos.AT_MOST_ONCE);
-        loop.attach(subscription);
+        QueueSubscription subscription = TestDelivery.to(channel, loop).subscribe(QUEUE, new StartPoint(marks), Qos.AT_MOST_ONCE);
         attached.add(subscription);
         return subscription;
     }

@@ -50,7 +50,7 @@ final class RetainedSenderTest {
             fakes.tracer,
             new DeliveryMeters(fakes.meters),
             loopThatStandsStill.eventLoop());
-    private final SessionDelivery session = new SessionDelivery(loop, channel, new ClientId("c"), null);
+    private final SessionDelivery session = TestDelivery.to(channel, loop);
     private final Watched store = new Watched();
     private int received;
 
@@ -148,14 +148,14 @@ final class RetainedSenderTest {
         subscribe("t/+", Qos.AT_MOST_ONCE);
         Set<String> topics = new HashSet<>();
         for (int turn = 1; received < count; turn++) {
-            int cost = session.deliverBatch();
+            int cost = session.sources.deliverBatch();
             assertThat(cost).isBetween(1, MESSAGES_PER_TURN);
             topics.addAll(readSmall());
             assertThat(store.handedOut - received).isLessThanOrEqualTo(most);
             if (turn % 10 == 0) { // does not read for a while
                 setWritable(false);
                 int finds = store.finds;
-                assertThat(session.deliverBatch()).isZero();
+                assertThat(session.sources.deliverBatch()).isZero();
                 assertThat(store.finds).isEqualTo(finds);
                 setWritable(true);
             }
@@ -170,9 +170,9 @@ final class RetainedSenderTest {
         for (int i = 0; i < 10; i++) {
             subscribe("t/+" + "/#".repeat(i % 2), Qos.AT_LEAST_ONCE);
         }
-        session.deliverBatch();
+        session.sources.deliverBatch();
         assertThat(read()).hasSize(32);
-        assertThat(session.deliverBatch()).isZero();
+        assertThat(session.sources.deliverBatch()).isZero();
         assertThat(store.handedOut).isLessThan(RetainedSender.MAX_PAGE_BYTES / 200 + 10);
         assertThat(fakes.meters.gauge("mqtt_retained_due")).isEqualTo(10);
     }
@@ -181,18 +181,18 @@ final class RetainedSenderTest {
     void readsNoPageWhileTheWindowIsFull() {
         retain(100, Qos.AT_LEAST_ONCE, 1);
         subscribe("t/0", Qos.AT_LEAST_ONCE);
-        session.deliverBatch();
+        session.sources.deliverBatch();
         for (int i = 1; i < 32; i++) {
             subscribe("t/" + i, Qos.AT_LEAST_ONCE);
         }
-        session.deliverBatch();
+        session.sources.deliverBatch();
         assertThat(read()).hasSize(32);
         subscribe("t/+", Qos.AT_LEAST_ONCE);
         int finds = store.finds;
-        assertThat(session.deliverBatch()).isZero();
+        assertThat(session.sources.deliverBatch()).isZero();
         assertThat(store.finds).isEqualTo(finds);
         session.pubAck(1);
-        assertThat(session.deliverBatch()).isPositive();
+        assertThat(session.sources.deliverBatch()).isPositive();
         assertThat(read()).hasSize(1);
     }
 
@@ -211,7 +211,7 @@ final class RetainedSenderTest {
     }
 
     private void deliverAll() {
-        while (session.deliverBatch() > 0) {
+        while (session.sources.deliverBatch() > 0) {
             read();
         }
     }
@@ -222,7 +222,7 @@ final class RetainedSenderTest {
             subscribe("none/" + i, Qos.AT_MOST_ONCE);
         }
         assertThat(store.finds).isEqualTo(100);
-        assertThat(session.deliverBatch()).isZero();
+        assertThat(session.sources.deliverBatch()).isZero();
         assertThat(fakes.meters.gauge("mqtt_retained_due")).isZero();
     }
 
@@ -230,13 +230,13 @@ final class RetainedSenderTest {
     void stopsWithinAPageIfTheChannelIsNotWritable() {
         retain(20, Qos.AT_MOST_ONCE, 10_000);
         subscribe("#", Qos.AT_MOST_ONCE);
-        session.deliverBatch();
+        session.sources.deliverBatch();
         assertThat(read()).hasSizeLessThan(20);
         while (received < 20) {
-            assertThat(session.deliverBatch()).isPositive();
+            assertThat(session.sources.deliverBatch()).isPositive();
             read();
         }
-        assertThat(session.deliverBatch()).isZero();
+        assertThat(session.sources.deliverBatch()).isZero();
     }
 
     @Test
@@ -244,7 +244,7 @@ final class RetainedSenderTest {
         retain(2, Qos.AT_MOST_ONCE, RetainedSender.MAX_PAGE_BYTES * 2);
         subscribe("#", Qos.AT_MOST_ONCE);
         Set<Integer> held = new HashSet<>();
-        while (session.deliverBatch() > 0) {
+        while (session.sources.deliverBatch() > 0) {
             held.add(store.handedOut - received);
             read();
         }
@@ -256,10 +256,10 @@ final class RetainedSenderTest {
     void sendsAllMessagesAgainForASecondSubscribe_MQTT_3_8_4_3() {
         retain(100, Qos.AT_MOST_ONCE, 1);
         QueueSubscription subscription = subscribe("#", Qos.AT_MOST_ONCE);
-        session.deliverBatch();
+        session.sources.deliverBatch();
         assertThat(read()).isNotEmpty().hasSizeLessThan(100);
         sendRetained(subscription, "#");
-        while (session.deliverBatch() > 0) {
+        while (session.sources.deliverBatch() > 0) {
             read();
         }
         assertThat(received).isEqualTo(200);
@@ -282,7 +282,7 @@ final class RetainedSenderTest {
         QueueSubscription subscription = session.subscribe(QUEUE, StartPoint.EARLIEST, Qos.AT_MOST_ONCE);
         session.unsubscribe(subscription);
         sendRetained(subscription, "#");
-        assertThat(session.deliverBatch()).isZero();
+        assertThat(session.sources.deliverBatch()).isZero();
         assertThat(store.finds).isZero();
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.deliver;
+package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.cs.codec.SharedBytes;
  * MQTT 3.x, and the ends of packets for MQTT 5.0. Holds up to {@value #MAX_ENTRIES} of them and {@value #MAX_BYTES}
  * bytes, or one larger, and releases the oldest first. Event loop only.
  */
-final class FrameCache {
+public final class FrameCache {
 
     static final int MAX_ENTRIES = 1_024;
     static final int MAX_BYTES = 4 << 20;
@@ -66,7 +66,7 @@ final class FrameCache {
         oldest.encoded().release();
     }
 
-    void close() {
+    public void close() {
         while (!byAge.isEmpty()) {
             dropOldest();
         }

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.time.Duration;
+import io.netty.util.concurrent.Future;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+
+/** What all parts of the delivery to one session use. It refers to none of them. Event loop only. */
+final class DeliveryContext {
+
+    final EventLoopDelivery loop;
+    final DeliveryMeters meters;
+    final SessionOwner owner;
+    final Receiver receiver;
+    final SessionWriter writer;
+    final SessionOutput output;
+    final Omissions omissions;
+
+    DeliveryContext(
+            EventLoopDelivery loop, SessionOwner owner, Outlet outlet, Receiver receiver, SessionWriter writer) {
+        Tracer tracer = receiver.isClient() ? loop.tracer : Tracer.NONE;
+        this.loop = loop;
+        this.meters = loop.meters;
+        this.owner = owner;
+        this.receiver = receiver;
+        this.writer = writer;
+        this.output = new SessionOutput(outlet, receiver, writer, meters, tracer);
+        this.omissions = new Omissions(outlet, receiver.id(), meters, tracer);
+    }
+
+    /** Whether the session has ended. */
+    boolean isClosed() {
+        return output.isClosed();
+    }
+
+    /** See {@link PortCall#call}. */
+    <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
+        PortCall.call(owner, port, onSuccess, onFailure);
+    }
+
+    /** Runs a task after the present one of the event loop. Safe for any thread. */
+    void execute(Runnable task) {
+        PortCall.execute(loop.executor, () -> PortCall.run(task, owner));
+    }
+
+    Future<?> schedule(Duration delay, Runnable task) {
+        return loop.executor.schedule(() -> PortCall.run(task, owner), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+}

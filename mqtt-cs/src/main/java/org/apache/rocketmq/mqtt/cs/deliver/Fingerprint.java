@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.nio.ByteBuffer;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import java.security.MessageDigest;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
+import java.nio.charset.StandardCharsets;
+
+/** Identifies the stored copy of a message without keeping it: 128 bits of the SHA-256 of its topic and payload. */
+record Fingerprint(long high, long low) {
+
+    static Fingerprint of(Message message) {
+        MessageDigest digest = Sha256.digest();
+        digest.update(message.topic().value().getBytes(StandardCharsets.UTF_8));
+        digest.update((byte) 0); // separates topic and payload: no topic contains it
+        ByteBuffer sum = ByteBuffer.wrap(digest.digest(message.payload().bytes()));
+        return new Fingerprint(sum.getLong(), sum.getLong());
+    }
+}

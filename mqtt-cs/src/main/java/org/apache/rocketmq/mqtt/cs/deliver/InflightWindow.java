@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.HashSet;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import java.util.Set;
+
+/**
+ * The messages of QoS 1 and 2 that a session has sent, from their packet id to their last acknowledgement. Limits their
+ * number, stores their state, and sends them again when the session resumes.
+ *
+ * <p>A message that is not acknowledged in time must not block the window. One of QoS 1 goes back to its group, or to
+ * the {@link RetryQueue}. One of QoS 2 stays in flight, because only its packet id prevents a duplicate, but does not
+ * count any more. Event loop only; ends with the session.
+ */
+final class InflightWindow {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InflightWindow.class);
+
+    private final DeliveryContext context;
+    private final int size;
+    private final AckListener groups;
+    private final Runnable onRoom;
+    private final Runnable onRetry;
+
+    /** Packet ids whose PUBREC is being recorded. */
+    private final Set<Integer> releasing = new HashSet<>(0);
+
+    // These are created when they are needed: many sessions get only messages of QoS 0.
+    private @Nullable Inflight inflight;
+    private @Nullable AckTimeouts timeouts;
+    private @Nullable RetryQueue retries;
+
+    /** Null unless the receiver limits how many messages are sent again at once. */
+    private @Nullable InflightResender resender;
+
+    /**
+     * @param onRoom called when a message leaves the window
+     * @param onRetry called before a message is stored in the retry queue, which the session must read from then on
+     */
+    InflightWindow(DeliveryContext context, AckListener groups, Runnable onRoom, Runnable onRetry) {
+        this.context = context;
+        this.size = context.receiver.window();
+        this.groups = groups;
+        this.onRoom = onRoom;
+        this.onRetry = onRetry;
+    }
+
+    /** How many more messages of QoS 1 or 2 may be sent. */
+    int room() {
+        return inflight == null ? size : inflight.room(resender == null ? 0 : resender.unsent());
+    }
+
+    /** Whether a message may be sent that must stay in memory until it is acknowledged. */
+    boolean hasMemoryFor(Message message) {
+        return inflight == null || inflight.hasMemoryFor(message);
+    }
+
+    /** Adds a message that the session keeps. Returns its packet id; 0 for QoS 0, which needs no room. */
+    int add(Qos qos, Delivery.Source source) {
+        if (qos == Qos.AT_MOST_ONCE) {
+            return 0;
+        }
+        Delivery delivery = addUnstored(qos, source);
+        if (context.writer.isStored()) {
+            context.writer.add(new SessionChange.Sent(delivery));
+        }
+        return delivery.packetId();
+    }
+
+    /** Adds a message of QoS 1 or 2 that a shared group keeps. */
+    Delivery addUnstored(Qos qos, Delivery.Source source) {
+        Delivery delivery = inflight().add(qos, source, context.loop.scheduler.nowMillis());
+        startTimeouts();
+        return delivery;
+    }
+
+    /** Takes back {@link #addUnstored}: the message is not sent. */
+    void cancel(int packetId) {
+        inflight().remove(packetId);
+        onRoom.run();
+    }
+
+    /**
+     * Sends the messages again that were in flight when the last connection ended.
+     *
+     * @param deliveries in the order in which they were first sent
+     * @param onSent called once, when new messages may follow
+     */
+    void resume(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
+        startTimeouts();
+        deliveries.forEach(inflight()::restore);
+        InflightResender started = new InflightResender(context, inflight(), options, this::drop);
+        resender = context.receiver.limitsResends() ? started : null;
+        started.start(deliveries, onSent);
+    }
+
+    @Nullable
+    Delivery get(int packetId) {
+        return inflight == null ? null : inflight.get(packetId);
+    }
+
+    void pubAck(int packetId) {
+        if (retries == null || !retries.acknowledgeLate(packetId)) {
+            pubComp(packetId);
+        }
+    }
+
+    /** @param sendPubRel called when the PUBREC is stored, so that the message will not be sent again */
+    void pubRec(int packetId, Runnable sendPubRel) {
+        if (inflight == null || !inflight.release(packetId)) {
+            context.meters.unexpectedAcks.increment();
+            sendPubRel.run();
+        } else if (!context.writer.isStored()) {
+            sendPubRel.run();
+        } else if (releasing.add(packetId)) { // a repeated PUBREC gets the answer to the first
+            context.writer.add(new SessionChange.Released(packetId));
+            context.writer.flush(() -> {
+                releasing.remove(packetId);
+                sendPubRel.run();
+            });
+        }
+    }
+
+    void pubComp(int packetId) {
+        if (inflight != null && inflight.acknowledge(packetId)) {
+            completed(packetId);
+        } else {
+            context.meters.unexpectedAcks.increment();
+        }
+    }
+
+    /** A message in flight cannot be sent again. */
+    private void drop(Delivery delivery) {
+        context.omissions.reportNotRepeated(delivery);
+        inflight().remove(delivery.packetId());
+        completed(delivery.packetId());
+    }
+
+    private void completed(int packetId) {
+        if (!groups.completed(packetId) && context.writer.isStored()) {
+            context.writer.add(new SessionChange.Completed(packetId));
+        }
+        if (resender != null) {
+            resender.windowMoved();
+        }
+        onRoom.run();
+    }
+
+    /** Watches the messages in flight, if a time-out can have an effect. */
+    void startTimeouts() {
+        if (timeouts == null && (context.receiver.repeatsOnSameConnection() || groups.isActive())) {
+            timeouts = new AckTimeouts(context, inflight(), this::timedOut, groups::stalled);
+        }
+        if (timeouts != null) {
+            timeouts.start();
+        }
+    }
+
+    private void timedOut(Delivery delivery) {
+        if (groups.timedOut(delivery.packetId()) || !context.receiver.repeatsOnSameConnection()) {
+            return;
+        }
+        if (delivery.qos() == Qos.EXACTLY_ONCE) {
+            boolean inMemory = delivery.source() instanceof Delivery.Held;
+            if (!inMemory && inflight().markOverdue(delivery)) {
+                context.meters.overdueQos2.increment();
+                LOG.debug("client={} delivery={} is overdue", context.receiver.id(), delivery);
+                onRoom.run();
+            }
+        } else if (inflight().canMove()) {
+            onRetry.run();
+            retries().move(delivery);
+        }
+    }
+
+    RetryQueue retries() {
+        if (retries == null) {
+            retries = new RetryQueue(context, inflight(), this::completed, this::drop);
+        }
+        return retries;
+    }
+
+    Inflight inflight() {
+        if (inflight == null) {
+            inflight = new Inflight(size, context.meters.inflight);
+        }
+        return inflight;
+    }
+
+    void close() {
+        if (timeouts != null) {
+            timeouts.close();
+        }
+        if (inflight != null) {
+            inflight.clear();
+        }
+    }
+}

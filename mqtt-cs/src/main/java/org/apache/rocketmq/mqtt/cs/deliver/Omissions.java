@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.List;
+import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+
+/** Decides which messages the receiver of a session does not get, counts them and reports them. Event loop only. */
+final class Omissions {
+
+    private final Outlet outlet;
+    private final ClientId client;
+    private final DeliveryMeters meters;
+    private final Tracer tracer;
+
+    Omissions(Outlet outlet, ClientId client, DeliveryMeters meters, Tracer tracer) {
+        this.outlet = outlet;
+        this.client = client;
+        this.meters = meters;
+        this.tracer = tracer;
+    }
+
+    /**
+     * Why a message is not to be delivered, and counts as delivered; null if it is.
+     *
+     * @param expiresAtMillis for this receiver, see {@link Expiry}
+     * @param options those of one subscription
+     */
+    @Nullable
+    Omission check(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
+        if (Expiry.hasPassed(expiresAtMillis)) { // [MQTT5-3.3.2-5]
+            meters.expired.increment();
+            return Omission.EXPIRED;
+        }
+        if (isOwn(message, options.get(0))) {
+            return Omission.OWN;
+        }
+        return checkSize(message, qos, options);
+    }
+
+    /** [MQTT5-3.1.2-25] */
+    @Nullable
+    Omission checkSize(Message message, Qos qos, List<SubscriptionOptions> options) {
+        if (outlet.accepts(message, qos, options)) {
+            return null;
+        }
+        meters.tooLarge.increment();
+        return Omission.LARGER_THAN_ACCEPTED;
+    }
+
+    /** Whether the receiver accepts the size of one copy for several subscriptions. */
+    boolean acceptsMerged(Message message, List<SubscriptionOptions> options) {
+        return outlet.accepts(message, message.qos(), options);
+    }
+
+    /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
+    boolean isOwn(Message message, SubscriptionOptions options) {
+        return options.noLocal() && client.equals(message.publisher());
+    }
+
+    /** Messages of a light queue are not delivered. */
+    void report(OmittedMessages messages) {
+        tracer.omitted(client, messages);
+    }
+
+    /** A message leaves the in-flight window without an acknowledgement. */
+    void reportNotRepeated(Delivery delivery) {
+        if (delivery.source() instanceof Delivery.Queued queued) {
+            report(OmittedMessages.single(queued.queue(), queued.broker(), queued.place(), Omission.NOT_REPEATED));
+        }
+    }
+
+    /** Tells running traces that a message is not delivered. */
+    void trace(Message message, Omission why) {
+        if (tracer.isActive()) {
+            String reason = why.name().toLowerCase(Locale.ROOT);
+            tracer.add(TraceStep.of(TraceStep.Kind.NOT_SENT, client, message.topic().value(), null, reason));
+        }
+    }
+}

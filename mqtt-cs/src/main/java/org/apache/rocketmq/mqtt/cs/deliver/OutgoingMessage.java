@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+
+/**
+ * One message for an {@link Outlet}.
+ *
+ * @param packetId 0 for QoS 0
+ * @param source {@link Delivery.Held} for a retained message that a new subscription gets
+ * @param options of all subscriptions for which this copy is sent
+ * @param expiresAtMillis until when the receiver may pass the message on, see {@link Expiry}
+ * @param isRepeated whether the message was in flight on the receiver's last connection
+ * @param hasOtherReaders whether other sessions of the event loop get the message, so that its encoding is worth keeping
+ */
+public record OutgoingMessage(
+        Message message,
+        Qos qos,
+        int packetId,
+        Delivery.Source source,
+        List<SubscriptionOptions> options,
+        long expiresAtMillis,
+        boolean isRepeated,
+        boolean hasOtherReaders) {
+
+    /** The first attempt of a message that only this session gets. */
+    static OutgoingMessage single(
+            Message message, Qos qos, int packetId, Delivery.Source source, List<SubscriptionOptions> options) {
+        return new OutgoingMessage(
+                message, qos, packetId, source, options, message.properties().expiresAtMillis(), false, false);
+    }
+
+    static OutgoingMessage repeated(Message message, Delivery delivery, List<SubscriptionOptions> options) {
+        long expiresAt = message.properties().expiresAtMillis();
+        return new OutgoingMessage(
+                message, delivery.qos(), delivery.packetId(), delivery.source(), options, expiresAt, true, false);
+    }
+}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+
+/**
+ * Where the messages of a session go: the connection of a client, or the members of a shared group. Its owner passes
+ * the acknowledgements to the {@link SessionDelivery}, and tells it when the outlet is writable again. Event loop only.
+ */
+public interface Outlet {
+
+    /** Writes a message, also if the outlet is not writable. It may wait in a buffer until {@link #flush}. */
+    void send(OutgoingMessage message);
+
+    /** Repeats the release of a message of QoS 2, which the receiver had confirmed on its last connection. */
+    void sendRelease(int packetId);
+
+    void flush();
+
+    boolean isWritable();
+
+    /** How many bytes can be written until the outlet is not writable. */
+    long writableBytes();
+
+    /** Whether a message is small enough for the receiver, if it is sent for subscriptions with these options. */
+    boolean accepts(Message message, Qos qos, List<SubscriptionOptions> options);
+
+    /** Whether the gateway does not read from the receiver at present, so that missing acknowledgements mean nothing. */
+    boolean mayHaveUnreadAcknowledgements();
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+
+/**
+ * Makes one stream of the subscriptions of a session: each broker has a {@link QueueMerge} that keeps their order, and a
+ * message that several of them match is sent once. Event loop only; ends with the session.
+ */
+final class QueueMerges {
+
+    private final DeliveryContext context;
+    private final InflightWindow window;
+    private final SourceScheduler sources;
+    private final Runnable onNothingNew;
+
+    /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
+    private final List<QueueSubscription> subscriptions = new ArrayList<>(2);
+
+    private final Overlaps<QueueSubscription> overlaps = new Overlaps<>();
+
+    /** One for each broker that has had messages. */
+    private List<QueueMerge> merges = List.of();
+
+    /** @param onNothingNew called when a queue turns out to have no messages, which no delivery would show */
+    QueueMerges(DeliveryContext context, InflightWindow window, SourceScheduler sources, Runnable onNothingNew) {
+        this.context = context;
+        this.window = window;
+        this.sources = sources;
+        this.onNothingNew = onNothingNew;
+    }
+
+    void add(QueueSubscription subscription) {
+        subscriptions.add(subscription);
+        for (QueueMerge merge : merges) {
+            subscription.at(merge.broker);
+        }
+    }
+
+    /** To be called once for a subscription, when its filter is known. */
+    void addFilter(TopicFilter filter, QueueSubscription subscription) {
+        overlaps.add(filter, subscription);
+    }
+
+    void remove(QueueSubscription subscription) {
+        subscriptions.remove(subscription);
+        if (subscription.filter != null) {
+            overlaps.remove(subscription.filter, subscription);
+        }
+        qosChanged();
+        mergeAgain();
+    }
+
+    /** Begins to deliver the messages of a subscription at a broker. */
+    QueueDelivery open(QueueSubscription subscription, String broker) {
+        QueueMerge merge = mergeOf(subscription, broker);
+        QueueDelivery delivery = new QueueDelivery(context, window, subscription, merge);
+        merge.add(delivery);
+        return delivery;
+    }
+
+    QueueMerge mergeOf(QueueSubscription subscription, String broker) {
+        if (!subscription.isOrdered) {
+            return new QueueMerge(context, window, sources, broker);
+        }
+        for (QueueMerge merge : merges) {
+            if (merge.broker.equals(broker)) {
+                return merge;
+            }
+        }
+        QueueMerge merge = new QueueMerge(context, window, sources, broker);
+        merges = Stream.concat(merges.stream(), Stream.of(merge)).toList();
+        for (QueueSubscription other : subscriptions) {
+            if (other != subscription) {
+                other.at(broker);
+            }
+        }
+        return merge;
+    }
+
+    void qosChanged() {
+        merges.forEach(QueueMerge::qosChanged);
+    }
+
+    /** Messages may have waited for a queue that turns out to have none. */
+    void mergeAgain() {
+        merges.forEach(QueueMerge::ready);
+        onNothingNew.run();
+    }
+
+    /** See {@link QueueSubscription#overlapping}. */
+    List<QueueSubscription> overlapping(QueueSubscription subscription, Message message, long position, String broker) {
+        if (subscription.filter == null || !context.receiver.mergesOverlaps()) {
+            return List.of();
+        }
+        List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
+        if (!others.isEmpty()) {
+            others.removeIf(
+                    other -> position < other.from.at(broker) || context.omissions.isOwn(message, other.options.get(0)));
+        }
+        return others.isEmpty() || context.omissions.acceptsMerged(message, subscription.optionsWith(others))
+                ? others
+                : List.of();
+    }
+
+    /** Whether all subscriptions have passed the messages before a point. */
+    boolean haveReached(StartPoint point) {
+        for (Map.Entry<String, Long> end : point.marks().entrySet()) {
+            for (QueueSubscription subscription : subscriptions) {
+                if (subscription.nextPosition(end.getKey()) < end.getValue()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    void close() {
+        subscriptions.clear();
+        merges.forEach(QueueMerge::close);
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+
+/**
+ * The receiver behind an {@link Outlet}, and the rules of its protocol.
+ *
+ * @param window most messages of QoS 1 and 2 that it has not acknowledged, 1..65535
+ * @param repeatsOnSameConnection whether a message that is not acknowledged in time is sent again
+ * @param limitsResends whether the window also limits the messages that a resumed session sends again
+ * @param mergesOverlaps whether one copy of a message serves all matching subscriptions
+ * @param isClient false for a shared group: its messages are counted and traced when its members get them
+ */
+public record Receiver(
+        ClientId id,
+        int window,
+        boolean repeatsOnSameConnection,
+        boolean limitsResends,
+        boolean mergesOverlaps,
+        boolean isClient) {}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+
+/**
+ * Finds the subscriptions for which the in-flight messages of a resumed session were sent: the session does not store
+ * them. Event loop only.
+ */
+final class ResentOptions implements InflightResender.Options {
+
+    private final List<QueueSubscription> subscriptions;
+
+    /** How many copies of retained messages were sent again, by topic, if several subscriptions match it. */
+    private final Map<TopicName, Integer> copies = new HashMap<>(0);
+
+    /** @param subscriptions shows later changes */
+    ResentOptions(List<QueueSubscription> subscriptions) {
+        this.subscriptions = subscriptions;
+    }
+
+    /**
+     * Several subscriptions may have sent copies of a retained message: then each copy gets the options of another one
+     * [MQTT5-3.3.4-5].
+     */
+    @Override
+    public List<SubscriptionOptions> of(Delivery delivery, Message message) {
+        List<QueueSubscription> sources = subscriptions.stream()
+                .filter(subscription -> subscription.isSourceOf(delivery))
+                .toList();
+        if (sources.isEmpty()) {
+            return List.of();
+        }
+        int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
+        QueueSubscription source = sources.get(copy % sources.size());
+        // the positions of a resumed session are behind its messages in flight
+        return source.optionsWith(
+                delivery.source() instanceof Delivery.Queued queued
+                        ? source.overlapping(message, Long.MAX_VALUE, queued.broker())
+                        : List.of());
+    }
+}

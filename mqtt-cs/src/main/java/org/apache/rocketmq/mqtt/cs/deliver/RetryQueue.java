@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+
+/**
+ * Moves messages of QoS 1 that a client does not acknowledge in time to its retry queue. They are delivered again from
+ * there, after a delay that doubles each time, unless the client acknowledges them late. After the last attempt they go
+ * to the dead-letter queue. Event loop only; ends with the session.
+ */
+final class RetryQueue {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RetryQueue.class);
+
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(10);
+
+    private final DeliveryContext context;
+    private final ClientId client;
+    private final Inflight inflight;
+    private final IntConsumer onMoved;
+    private final Consumer<Delivery> onExpired;
+
+    /** How many copies of each message this session has stored in the retry queue and not read back. */
+    private final Map<Fingerprint, Integer> copies = new HashMap<>(0);
+
+    /** Messages with copies that the client has acknowledged late. */
+    private final Set<Fingerprint> acknowledged = new HashSet<>(0);
+
+    /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
+    private @Nullable Long lateAckNanos;
+
+
+    /**
+     * @param onMoved gets the packet id of a message that has left the window
+     * @param onExpired gets a message in flight that the broker has deleted
+     */
+    RetryQueue(DeliveryContext context, Inflight inflight, IntConsumer onMoved, Consumer<Delivery> onExpired) {
+        this.context = context;
+        this.client = context.receiver.id();
+        this.inflight = inflight;
+        this.onMoved = onMoved;
+        this.onExpired = onExpired;
+    }
+
+    void move(Delivery delivery) {
+        if (delivery.source() instanceof Delivery.Queued queued) {
+            context.call(() -> context.loop.queues.read(queued),
+                    found -> found.ifPresentOrElse(
+                            stored -> store(delivery, stored.message(), stored.attempts() + 1),
+                            () -> expired(delivery)),
+                    fault -> LOG.debug("client={} delivery={} cannot be read", client, delivery, fault));
+        } else {
+            store(delivery, ((Delivery.Held) delivery.source()).message(), 1);
+        }
+    }
+
+    private void expired(Delivery delivery) {
+        if (!context.isClosed() && inflight.isUnchanged(delivery)) {
+            context.meters.expiredAtBroker.increment();
+            onExpired.accept(delivery);
+        }
+    }
+
+    private void store(Delivery delivery, Message message, int attempt) {
+        if (context.isClosed() || !inflight.isUnchanged(delivery)) {
+            return;
+        }
+        RetryStore store = context.loop.retries;
+        boolean last = attempt >= context.loop.settings.maxAttempts();
+        context.call(() -> last
+                        ? store.bury(client, message, "not acknowledged, sent " + attempt + " times")
+                        : store.setAside(client, message, attempt),
+                nothing -> {
+                    if (last) {
+                        context.meters.deadLetters.increment();
+                        LOG.warn(
+                                "client={} topic={} not acknowledged, sent {} times: moved to the dead-letter queue",
+                                client,
+                                message.topic(),
+                                attempt);
+                    } else {
+                        context.meters.movedToRetryQueue.increment();
+                    }
+                    stored(delivery, message, !last);
+                },
+                fault -> LOG.debug(
+                        "client={} delivery={} not moved to the retry queue, tried again later",
+                        client,
+                        delivery,
+                        fault));
+    }
+
+    private void stored(Delivery delivery, Message message, boolean inRetryQueue) {
+        if (context.isClosed()) {
+            return;
+        }
+        Fingerprint fingerprint = Fingerprint.of(message);
+        if (inRetryQueue) {
+            copies.merge(fingerprint, 1, Integer::sum);
+        }
+        if (!inflight.move(delivery, fingerprint)) {
+            acknowledgedLate(fingerprint); // while the message was being stored
+            return;
+        }
+        onMoved.accept(delivery.packetId());
+    }
+
+
+    /** Handles a PUBACK. Returns false if its packet id is not that of a moved message. */
+    boolean acknowledgeLate(int packetId) {
+        Fingerprint moved = inflight.removeMoved(packetId);
+        if (moved != null) {
+            context.meters.lateAcks.increment();
+            acknowledgedLate(moved);
+        }
+        return moved != null;
+    }
+
+    /** The client has acknowledged a message that was moved to the retry queue: its copy is not delivered. */
+    private void acknowledgedLate(Fingerprint fingerprint) {
+        lateAckNanos = context.loop.executor.ticker().nanoTime();
+        if (copies.containsKey(fingerprint)) {
+            acknowledged.add(fingerprint);
+        }
+    }
+
+    /**
+     * Whether the client has acknowledged the message of this copy. To be called once for each copy that the retry
+     * queue returns.
+     */
+    boolean isAcknowledged(StoredMessage copy) {
+        if (copies.isEmpty()) {
+            return false; // the copy is from an earlier connection
+        }
+        Fingerprint fingerprint = Fingerprint.of(copy.message());
+        boolean isLast = copies.computeIfPresent(fingerprint, (key, count) -> count == 1 ? null : count - 1) == null;
+        boolean isAcknowledged = acknowledged.contains(fingerprint);
+        if (isLast || isAcknowledged) {
+            acknowledged.remove(fingerprint);
+        }
+        return isAcknowledged;
+    }
+
+    /** How long all copies wait because the client works through their originals after a pause. */
+    Duration catchUpDelay() {
+        if (lateAckNanos == null || !inflight.hasMoved()) {
+            return Duration.ZERO;
+        }
+        Duration left = context.loop
+                .settings
+                .retryAfter()
+                .minusNanos(context.loop.executor.ticker().nanoTime() - lateAckNanos);
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    /** How long a copy must still wait in the retry queue. */
+    Duration retryDelay(StoredMessage copy) {
+        Duration delay = context.loop.settings.retryAfter();
+        for (int i = 1; i < copy.attempts() && delay.compareTo(MAX_RETRY_DELAY) < 0; i++) {
+            delay = delay.multipliedBy(2);
+        }
+        long waited = Math.max(0, System.currentTimeMillis() - copy.storedAtMillis());
+        return waited >= delay.toMillis() ? Duration.ZERO : delay.minusMillis(waited);
+    }
+}

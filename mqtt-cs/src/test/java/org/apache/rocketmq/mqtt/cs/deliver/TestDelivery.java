@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import io.netty.channel.Channel;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.cs.session.FrameCache;
+import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+
+/** The delivery to a clean session of MQTT 3.1.1, without the rest of a gateway. */
+final class TestDelivery {
+
+    private TestDelivery() {}
+
+    static SessionDelivery to(Channel channel, EventLoopDelivery loop) {
+        MqttOutlet outlet = new MqttOutlet(channel, new FrameCache(), null, false);
+        Receiver receiver = outlet.receiver(new ClientId("c"), loop.settings, Integer.MAX_VALUE);
+        return new SessionDelivery(loop, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
+    }
+}
