@@ -54,6 +54,10 @@ public final class EventLoopDelivery {
         this.scheduler = new SessionScheduler(executor);
     }
 
+    public DeliveryMeters meters() {
+        return meters;
+    }
+
     /** Tells the subscription from now on that messages arrived in its queue. */
     void attach(QueueWatch.Subscriber subscription) {
         assert executor.inEventLoop();

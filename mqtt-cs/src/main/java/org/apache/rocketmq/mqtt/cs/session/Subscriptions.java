@@ -245,7 +245,7 @@ final class Subscriptions {
      */
     private void join(SubscriptionState subscription, OrderBy order, Consumer<Throwable> onFailure) {
         GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
-        LocalGroup group = loop.node().groups().open(name, loop);
+        LocalGroup group = loop.node().groups().open(name, GroupOwnership.servicesOf(loop));
         SharedSubscription joining = delivery.share(group, subscription.wanted);
         connection.call(
                 () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),

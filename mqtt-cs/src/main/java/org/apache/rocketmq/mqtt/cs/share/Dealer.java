@@ -27,7 +27,7 @@ final class Dealer {
     private static final int MAX_WAITING = 256;
 
     private final Output output;
-    private final Distribution distribution;
+    private final MemberChooser chooser;
     private final LongSupplier clock;
     private final List<Seat> seats = new ArrayList<>();
     private final Map<Delivery.Queued, Flight> flights = new HashMap<>();
@@ -38,7 +38,6 @@ final class Dealer {
     private OrderBy order = OrderBy.NONE;
     private boolean paused = true;
     private long lastNumber;
-    private @Nullable Seat lastSeat;
 
     /** What the dealer needs from the gateway. */
     interface Output {
@@ -68,7 +67,7 @@ final class Dealer {
     Dealer(Output output, Distribution distribution, LongSupplier clock) {
         this.output = output;
         this.clock = clock;
-        this.distribution = distribution;
+        this.chooser = new MemberChooser(distribution);
     }
 
     void keepOrder(OrderBy by) {
@@ -113,6 +112,15 @@ final class Dealer {
         }
         paused = false;
         dealWaiting();
+    }
+
+    /** @param reason why the member returns the message; null if it is done */
+    void answered(GroupMember member, Delivery.Queued source, @Nullable Reason reason) {
+        if (reason == null) {
+            done(member, source);
+        } else {
+            returned(member, source, reason);
+        }
     }
 
     void done(GroupMember member, Delivery.Queued source) {
@@ -197,9 +205,7 @@ final class Dealer {
             return;
         }
         seats.remove(seat);
-        if (lastSeat == seat) {
-            lastSeat = null;
-        }
+        chooser.left(seat);
         for (Flight flight : List.copyOf(seat.held)) {
             if (isDoubtful && flight.message.qos() == Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
                 finish(flight);
@@ -222,7 +228,7 @@ final class Dealer {
         }
         List<Seat> open = seats.stream().filter(seat -> !seat.stopped).toList();
         finishRefused(open);
-        boolean mayOvertake = order.isKept() || distribution.hasFixedMembers();
+        boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
         Set<String> heldKeys = new HashSet<>(0);
         Iterator<Flight> all = waiting.values().iterator();
         boolean isFree = open.stream().anyMatch(Seat::hasRoom);
@@ -267,22 +273,20 @@ final class Dealer {
         if (owner != null) {
             return owner.seat.hasRoom() && !flight.refusedBy.contains(owner.seat) ? owner.seat : null;
         }
-        if (distribution.mayRepeat()
-                && lastSeat != null
-                && lastSeat.mayGetMore()
-                && !flight.refusedBy.contains(lastSeat)) {
-            return lastSeat;
+        Seat same = chooser.sameAgain();
+        if (same != null && !flight.refusedBy.contains(same)) {
+            return same;
         }
         List<Seat> possible = flight.refusedBy.isEmpty()
                 ? open
                 : open.stream().filter(seat -> !flight.refusedBy.contains(seat)).toList();
-        return possible.isEmpty() ? null : distribution.choose(possible, flight.message.message(), lastSeat);
+        return possible.isEmpty() ? null : chooser.choose(possible, flight.message.message());
     }
 
     private void give(Flight flight, @Nullable String key, Seat seat) {
         flight.seat = seat;
         flight.givenNanos = clock.getAsLong();
-        lastSeat = seat;
+        chooser.given(seat);
         seat.add(flight);
         flight.key = key;
         if (key != null) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +20,6 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.share.GroupCall.Answer;
 import org.apache.rocketmq.mqtt.cs.share.GroupCall.Entry;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,8 @@ final class DistantGroup implements GroupConnection {
     private final GroupName name;
     private final String node;
     private final long incarnation;
-    private final EventLoopServices loop;
+    private final GroupServices loop;
+    private final GroupPeers peers;
     private final LightQueues queues;
     private final Runnable onLost;
     private final Map<GroupMember, Place> places = new LinkedHashMap<>();
@@ -77,12 +78,13 @@ final class DistantGroup implements GroupConnection {
     }
 
     /** @param onLost called once if the other gateway does not answer, or does not hold the group any more */
-    DistantGroup(GroupName name, String node, long incarnation, EventLoopServices loop, Runnable onLost) {
+    DistantGroup(GroupName name, String node, GroupServices loop, GroupPeers peers, Runnable onLost) {
         this.name = name;
         this.node = node;
-        this.incarnation = incarnation;
+        this.incarnation = peers.incarnation();
+        this.peers = peers;
         this.loop = loop;
-        this.queues = loop.node().ports().queues();
+        this.queues = loop.ports().queues();
         this.onLost = onLost;
     }
 
@@ -144,7 +146,7 @@ final class DistantGroup implements GroupConnection {
 
     /** @param then called if the answer is YES */
     private void ask(GroupCall call, Runnable then) {
-        CompletionStage<Void> unused = loop.node().groups().ask(node, call).handle((answer, fault) -> {
+        CompletionStage<Void> unused = peers.ask(node, call).handle((answer, fault) -> {
             run(() -> {
                 syncing &= !(call instanceof GroupCall.Members);
                 if (fault != null || answer == GroupAnswer.NO) {
@@ -187,7 +189,7 @@ final class DistantGroup implements GroupConnection {
     private void give(Place place, List<Entry> entries) {
         for (Entry entry : entries) {
             Delivery.Queued source =
-                    new Delivery.Queued(queues.queueOf(name.filter()), entry.broker(), entry.offset(), entry.place());
+                    entry.sourceIn(queues.queueOf(name.filter()));
             CompletableFuture<Optional<Message>> found = entry.message() == null
                     ? PortCall.invoke(() -> queues.read(source))
                             .thenApply(stored -> stored.map(StoredMessage::message))
@@ -254,26 +256,9 @@ final class DistantGroup implements GroupConnection {
         run(() -> {
             Place place = places.get(member);
             if (place != null) {
-                add(new Answer(place.number, reason, entryOf(message))); // now: the member may leave next
+                add(new Answer(place.number, reason, Entry.of(message, false))); // now: the member may leave next
             }
         });
-    }
-
-    /** Names a message without its content. */
-    static Entry entryOf(GroupMessage message) {
-        return entryOf(message, false);
-    }
-
-    static Entry entryOf(GroupMessage message, boolean withContent) {
-        Delivery.Queued source = message.source();
-        return new Entry(
-                message.group().epoch(),
-                message.packetId(),
-                message.qos(),
-                source.broker(),
-                source.offset(),
-                source.place(),
-                withContent ? message.message() : null);
     }
 
     @Override

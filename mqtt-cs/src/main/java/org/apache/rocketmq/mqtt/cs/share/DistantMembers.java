@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import java.util.concurrent.Executor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,10 +26,12 @@ final class DistantMembers {
 
     static final long LONGEST_SILENCE_MILLIS = 4 * DistantGroup.SYNC_MILLIS;
 
-    private final GroupHolder holder;
+    private final GroupConnection group;
+    private final Dealer dealer;
+    private final Executor executor;
     private final GroupName name;
     private final QueueName queue;
-    private final SharedGroups groups;
+    private final GroupPeers peers;
     private final LongSupplier clock;
     private final Map<String, Gateway> gateways = new HashMap<>();
 
@@ -76,29 +79,36 @@ final class DistantMembers {
             List<GroupCall.Entry> entries = new ArrayList<>(messages.size());
             for (GroupMessage message : messages) {
                 int size = message.message().weight();
-                boolean withContent = groups.maySend(node, size);
+                boolean withContent = peers.maySend(node, size);
                 contents += withContent ? size : 0;
-                entries.add(DistantGroup.entryOf(message, withContent));
+                entries.add(GroupCall.Entry.of(message, withContent));
             }
             int sent = contents;
             GroupCall call = new GroupCall.Give(name, known.number(), entries);
-            CompletionStage<Void> unused = groups.ask(node, call).handle((answer, fault) -> {
-                groups.arrived(node, sent);
+            CompletionStage<Void> unused = peers.ask(node, call).handle((answer, fault) -> {
+                peers.arrived(node, sent);
                 if (fault != null || answer != GroupAnswer.YES) {
                     // if the gateway is there, it names the member again
-                    holder.run(() -> leave(node, new GroupCall.Leave(name, known.number(), true)));
+                    executor.execute(() -> leave(node, new GroupCall.Leave(name, known.number(), true)));
                 }
                 return null;
             });
         }
     }
 
-    DistantMembers(GroupHolder holder, GroupName name, QueueName queue, SharedGroups groups, LongSupplier clock) {
-        this.holder = holder;
+    /**
+     * @param group where the members join and leave
+     * @param dealer gets their answers
+     * @param executor runs a change of the members on the event loop, unless the group has ended
+     */
+    DistantMembers(GroupName name, GroupServices loop, GroupPeers peers, GroupConnection group, Dealer dealer, Executor executor) {
         this.name = name;
-        this.queue = queue;
-        this.groups = groups;
-        this.clock = clock;
+        this.queue = loop.ports().queues().queueOf(name.filter());
+        this.clock = loop::nanoTime;
+        this.peers = peers;
+        this.group = group;
+        this.dealer = dealer;
+        this.executor = executor;
     }
 
     /** A gateway names all its members. */
@@ -120,14 +130,14 @@ final class DistantMembers {
             if (known == null) {
                 known = new Member(node, each);
                 gateway.members.put(each.number(), known);
-                holder.join(known, each.order(), () -> {});
+                group.join(known, each.order(), () -> {});
             } else {
                 known.known = each;
             }
             if (each.isStopped()) {
-                holder.stop(known);
+                group.stop(known);
             } else if (wasStopped) {
-                holder.start(known);
+                group.start(known);
             }
         }
         Gateway present = gateway;
@@ -137,7 +147,7 @@ final class DistantMembers {
         if (!named.isEmpty()) {
             lost.remove(node);
         }
-        changed();
+        removeEmptyGateways();
     }
 
     /** Whether other gateways have members, or may have some that this one cannot reach. */
@@ -145,9 +155,12 @@ final class DistantMembers {
         return !gateways.isEmpty() || !lost.isEmpty();
     }
 
-    private void changed() {
+    boolean exist() {
+        return !gateways.isEmpty();
+    }
+
+    private void removeEmptyGateways() {
         gateways.values().removeIf(gateway -> gateway.members.isEmpty());
-        holder.distantChanged(!gateways.isEmpty());
     }
 
     private void leave(Gateway gateway, long number, boolean isDoubtful) {
@@ -156,7 +169,7 @@ final class DistantMembers {
             if (isDoubtful) {
                 lost.add(member.node);
             }
-            holder.leave(member, isDoubtful);
+            group.leave(member, isDoubtful);
         }
     }
 
@@ -168,7 +181,7 @@ final class DistantMembers {
         Gateway gateway = gateways.get(node);
         if (gateway != null) {
             leave(gateway, call.member(), call.isDoubtful());
-            changed();
+            removeEmptyGateways();
         }
     }
 
@@ -177,11 +190,7 @@ final class DistantMembers {
         for (Answer answer : answers) {
             Member member = gateway == null ? null : gateway.members.get(answer.member());
             if (member != null) {
-                GroupCall.Entry entry = answer.entry();
-                holder.answered(
-                        member,
-                        new Delivery.Queued(queue, entry.broker(), entry.offset(), entry.place()),
-                        answer.reason());
+                dealer.answered(member, answer.entry().sourceIn(queue), answer.reason());
             }
         }
     }
@@ -192,6 +201,6 @@ final class DistantMembers {
         gateways.values().stream()
                 .filter(gateway -> TimeUnit.NANOSECONDS.toMillis(now - gateway.heardAt) > LONGEST_SILENCE_MILLIS)
                 .forEach(this::leave);
-        changed();
+        removeEmptyGateways();
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -53,7 +56,24 @@ sealed interface GroupCall {
             String broker,
             long offset,
             long place,
-            @Nullable Message message) {}
+            @Nullable Message message) {
+
+        static Entry of(GroupMessage message, boolean withContent) {
+            Delivery.Queued source = message.source();
+            return new Entry(
+                    message.group().epoch(),
+                    message.packetId(),
+                    message.qos(),
+                    source.broker(),
+                    source.offset(),
+                    source.place(),
+                    withContent ? message.message() : null);
+        }
+
+        Delivery.Queued sourceIn(QueueName queue) {
+            return new Delivery.Queued(queue, broker, offset, place);
+        }
+    }
 
     default Payload encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

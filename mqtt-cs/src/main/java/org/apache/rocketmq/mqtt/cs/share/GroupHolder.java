@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.share.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -18,8 +20,6 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.session.DisconnectReason;
-import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     private static final long FINISH_CHECK_MILLIS = 20;
 
     private final GroupName name;
-    private final EventLoopServices loop;
+    private final GroupServices loop;
     private final EventExecutor executor;
     private final Consumer<Boolean> onUsedElsewhere;
     private final Runnable onLost;
@@ -58,20 +58,15 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
      * @param onUsedElsewhere called when other gateways begin to have members, and when they have none
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
-    GroupHolder(GroupName name, EventLoopServices loop, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
+    GroupHolder(GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
         this.name = name;
         this.loop = loop;
         this.executor = loop.executor();
         this.onUsedElsewhere = onUsedElsewhere;
         this.onLost = onLost;
         this.status = new GroupStatus(name, 0, 0, 0, 0);
-        this.dealer = new Dealer(this, loop.node().settings().sharedDistribution(), executor.ticker()::nanoTime);
-        this.distant = new DistantMembers(
-                this,
-                name,
-                loop.node().ports().queues().queueOf(name.filter()),
-                loop.node().groups(),
-                executor.ticker()::nanoTime);
+        this.dealer = new Dealer(this, loop.settings().sharedDistribution(), loop::nanoTime);
+        this.distant = new DistantMembers(name, loop, peers, this, dealer, task -> run(() -> changeDistant(task)));
         this.session = new GroupSession(name, loop, this);
     }
 
@@ -83,7 +78,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     }
 
     private void eachSecond() {
-        distant.dropSilent();
+        changeDistant(distant::dropSilent);
         status = new GroupStatus(
                 name,
                 dealer.members(),
@@ -97,8 +92,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         return status;
     }
 
-    /** To be called after each change of the members on other gateways. */
-    void distantChanged(boolean hasMembers) {
+    private void changeDistant(Runnable change) {
+        change.run();
+        setUsedElsewhere(distant.exist());
+    }
+
+    private void setUsedElsewhere(boolean hasMembers) {
         if (usedElsewhere != hasMembers) {
             usedElsewhere = hasMembers;
             onUsedElsewhere.accept(hasMembers);
@@ -108,12 +107,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     /** Handles a request of another gateway. Returns false if its members must wait until the session is ready. */
     boolean handle(String node, GroupCall call) {
         if (call instanceof GroupCall.Members members) {
-            distant.update(node, members);
+            changeDistant(() -> distant.update(node, members));
             return joining == null || members.members().isEmpty();
         } else if (call instanceof GroupCall.Answers answers) {
             distant.answered(node, answers.answers());
         } else if (call instanceof GroupCall.Leave leave) {
-            distant.leave(node, leave);
+            changeDistant(() -> distant.leave(node, leave));
         }
         return true;
     }
@@ -162,7 +161,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     }
 
     @Override
-    public void lost(GroupSession ended, DisconnectReason reason) {
+    public void lost(GroupSession ended, End reason) {
         boolean isReplaced = next != null && ended != next;
         if (!closed && !isReplaced) {
             stop();
@@ -173,13 +172,13 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     private void stop() {
         closed = true;
-        distantChanged(false);
+        setUsedElsewhere(false);
         if (timer != null) {
             timer.cancel(false);
         }
     }
 
-    void run(Runnable task) {
+    private void run(Runnable task) {
         PortCall.execute(executor, () -> {
             if (!closed) {
                 task.run();
@@ -189,21 +188,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     @Override
     public void done(GroupMember member, GroupMessage message) {
-        run(() -> answered(member, message.source(), null));
+        run(() -> dealer.answered(member, message.source(), null));
     }
 
     @Override
     public void returned(GroupMember member, GroupMessage message, Reason reason) {
-        run(() -> answered(member, message.source(), reason));
-    }
-
-    /** @param reason why the message is returned; null if it is done */
-    void answered(GroupMember member, Delivery.Queued source, @Nullable Reason reason) {
-        if (reason == null) {
-            dealer.done(member, source);
-        } else {
-            dealer.returned(member, source, reason);
-        }
+        run(() -> dealer.answered(member, message.source(), reason));
     }
 
     @Override
@@ -248,7 +238,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
                 started.start(); // ends the present one
             } else { // another gateway has the group
                 next = null;
-                lost(session, DisconnectReason.TAKEN_OVER);
+                lost(session, End.TAKEN_OVER);
             }
         });
     }
@@ -260,7 +250,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     @Override
     public void expired() {
-        loop.node().deliveryMeters().expired.increment();
+        loop.delivery().meters().expired.increment();
     }
 
     @Override
@@ -301,7 +291,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         if (closed) {
             return;
         }
-        ConnectSettings settings = loop.node().settings();
+        ConnectSettings settings = loop.settings();
         boolean mayEnd = settings.protocol().endsEmptyGroups() && joining == null && !distant.mayExist();
         stop();
         Duration expiry = settings.sharedGroupExpiry();
@@ -314,8 +304,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
             expiry = Duration.ZERO;
         }
         if (next != null) {
-            next.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
+            next.close(End.LEFT, expiry.toSeconds());
         }
-        session.close(DisconnectReason.DISCONNECT, expiry.toSeconds());
+        session.close(End.LEFT, expiry.toSeconds());
     }
 }

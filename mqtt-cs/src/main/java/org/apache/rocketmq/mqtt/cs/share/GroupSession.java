@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.cs.share.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import java.util.Objects;
@@ -40,10 +41,6 @@ import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.apache.rocketmq.mqtt.cs.session.DisconnectReason;
-import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
-import org.apache.rocketmq.mqtt.cs.session.SessionOwnership;
-import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,9 +63,9 @@ final class GroupSession implements Outlet, SessionOwner {
     private static final TopicFilter WITHOUT_CONNECTED_MEMBER = new TopicFilter("$no-connected-member");
 
     private final GroupName name;
-    private final EventLoopServices loop;
+    private final GroupServices loop;
     private final Listener listener;
-    private final SessionOwnership ownership;
+    private final GroupClaim ownership;
     private final LightQueues queues;
     private final QueueName queue;
     private @Nullable Claim claim;
@@ -94,17 +91,16 @@ final class GroupSession implements Outlet, SessionOwner {
         void received(GroupMessage message);
 
         /** The session has ended, because another gateway has it or after a failure. */
-        void lost(GroupSession session, DisconnectReason reason);
+        void lost(GroupSession session, End reason);
     }
 
-    GroupSession(GroupName name, EventLoopServices loop, Listener listener) {
+    GroupSession(GroupName name, GroupServices loop, Listener listener) {
         this.name = name;
         this.loop = loop;
         this.listener = listener;
-        this.queues = loop.node().ports().queues();
+        this.queues = loop.ports().queues();
         this.queue = queues.queueOf(name.filter());
-        this.ownership = new SessionOwnership(
-                loop, this, name.session(), false, longestExpiry(loop.node().settings()), null);
+        this.ownership = loop.claims().create(this, name.session(), longestExpiry(loop.settings()));
     }
 
     /** If this gateway fails, it cannot choose how long the group is kept. */
@@ -122,7 +118,7 @@ final class GroupSession implements Outlet, SessionOwner {
         ownership.acquire(
                 owned -> {
                     if (owned == null) {
-                        end(DisconnectReason.TAKEN_OVER, "another gateway has the group");
+                        end(End.TAKEN_OVER, "another gateway has the group");
                     } else {
                         begin(owned);
                     }
@@ -130,7 +126,7 @@ final class GroupSession implements Outlet, SessionOwner {
                 this::failed);
     }
 
-    private void begin(Owned owned) {
+    private void begin(GroupClaim.Acquired owned) {
         claim = owned.claimed().claim();
         SessionState stored = owned.claimed().state().after(owned.unwritten());
         List<SessionChange> first = firstChanges(stored);
@@ -144,9 +140,9 @@ final class GroupSession implements Outlet, SessionOwner {
         delivery = started;
         order = OrderBy.of(state.subscriptions().keySet());
         hadStoredMember = state.subscriptions().containsKey(OF_STORED_MEMBER);
-        call(() -> loop.node().ports().routes().add(name.filter()), added -> {
+        call(() -> loop.ports().routes().add(name.filter()), added -> {
             if (ended) {
-                loop.node().ports().routes().remove(name.filter());
+                loop.ports().routes().remove(name.filter());
                 return;
             }
             routed = true;
@@ -170,8 +166,8 @@ final class GroupSession implements Outlet, SessionOwner {
         if (!stored.subscriptions().containsKey(WITHOUT_CONNECTED_MEMBER)) {
             return List.of();
         }
-        if (!loop.node().settings().protocol().endsEmptyGroups()
-                || name.hasStoredMember(loop.node().ports().routes())) {
+        if (!loop.settings().protocol().endsEmptyGroups()
+                || name.hasStoredMember(loop.ports().routes())) {
             return List.of(unsubscribed(WITHOUT_CONNECTED_MEMBER));
         }
         return Stream.concat(
@@ -290,7 +286,7 @@ final class GroupSession implements Outlet, SessionOwner {
     /** The group has no buffer, but the limit also applies to messages of QoS 2 that wait until they are recorded. */
     @Override
     public long writableBytes() {
-        return isWritable() ? loop.node().settings().writeBufferHigh() : 0;
+        return isWritable() ? loop.settings().writeBufferHigh() : 0;
     }
 
     @Override
@@ -333,19 +329,19 @@ final class GroupSession implements Outlet, SessionOwner {
     @Override
     public void end(EndRequest request) {
         if (request == EndRequest.TAKEN_OVER) {
-            endOnLoop(DisconnectReason.TAKEN_OVER, "another gateway has the group");
+            endOnLoop(End.TAKEN_OVER, "another gateway has the group");
         } else if (request == EndRequest.LEASE_LOST) {
-            endOnLoop(DisconnectReason.LEASE_LOST, "another gateway may have the group");
+            endOnLoop(End.LEASE_LOST, "another gateway may have the group");
         }
     }
 
     @Override
     public void fail(Throwable fault) {
         LOG.error("group={} failed", name, fault);
-        endOnLoop(DisconnectReason.INTERNAL_ERROR, fault.toString());
+        endOnLoop(End.INTERNAL_ERROR, fault.toString());
     }
 
-    private void endOnLoop(DisconnectReason reason, String detail) {
+    private void endOnLoop(End reason, String detail) {
         if (executor().inEventLoop()) {
             end(reason, detail);
         } else {
@@ -355,17 +351,13 @@ final class GroupSession implements Outlet, SessionOwner {
 
     private void failed(Throwable fault) {
         if (!ended && GatewayException.of(fault).category() != Category.REFUSED) { // refused: another gateway has it
-            loop.node()
-                    .meters()
-                    .subscriptionDelayed(
-                            name.session(),
-                            name.filter(),
+            loop.delays().accept(name,
                             "the group's session fails, and starts again: " + GatewayException.plainText(fault));
         }
-        end(DisconnectReason.UNAVAILABLE, fault.toString());
+        end(End.UNAVAILABLE, fault.toString());
     }
 
-    private void end(DisconnectReason reason, String detail) {
+    private void end(End reason, String detail) {
         if (!ended) {
             LOG.debug("group={} session ended: {} {}", name, reason, detail);
             close(reason, null);
@@ -378,7 +370,7 @@ final class GroupSession implements Outlet, SessionOwner {
      *
      * @param expirySeconds how long the store keeps it now; null: as long as when it began
      */
-    void close(DisconnectReason reason, @Nullable Long expirySeconds) {
+    void close(End reason, @Nullable Long expirySeconds) {
         if (ended) {
             return;
         }
@@ -392,7 +384,7 @@ final class GroupSession implements Outlet, SessionOwner {
             List<SessionChange> unwritten = writer.close();
             delivery.close();
             if (routed) {
-                loop.node().ports().routes().remove(name.filter());
+                loop.ports().routes().remove(name.filter());
             }
             ownership.end(unwritten, reason, true, expirySeconds);
         }

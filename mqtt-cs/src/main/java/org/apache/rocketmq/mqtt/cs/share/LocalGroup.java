@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import io.netty.util.concurrent.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +14,6 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
-import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +36,11 @@ public final class LocalGroup implements SharedGroup {
     /** A group that is lost after this time is searched with the first pause again. */
     private static final long STABLE_MILLIS = 8_000;
 
-    private final SharedGroups groups;
+    private final GroupPeers peers;
+    private final Consumer<LocalGroup> onUse;
+    private final Consumer<LocalGroup> onEndOfUse;
     private final GroupName name;
-    private final EventLoopServices loop;
+    private final GroupServices loop;
     private final Map<GroupMember, Joining> members = new LinkedHashMap<>();
     /** Null while the group is searched. */
     private volatile @Nullable GroupConnection connection;
@@ -56,8 +58,14 @@ public final class LocalGroup implements SharedGroup {
 
     private record Joining(OrderBy order, CompletableFuture<Void> joined) {}
 
-    LocalGroup(SharedGroups groups, GroupName name, EventLoopServices loop) {
-        this.groups = groups;
+    /**
+     * @param onUse called when other gateways begin to need the group
+     * @param onEndOfUse called when they stop to need it, and when a member leaves
+     */
+    LocalGroup(GroupName name, GroupServices loop, GroupPeers peers, Consumer<LocalGroup> onUse, Consumer<LocalGroup> onEndOfUse) {
+        this.peers = peers;
+        this.onUse = onUse;
+        this.onEndOfUse = onEndOfUse;
         this.name = name;
         this.loop = loop;
     }
@@ -93,7 +101,7 @@ public final class LocalGroup implements SharedGroup {
         searching = true;
         asking = true;
         mustSearchAgain = false;
-        CompletionStage<Void> unused = groups.findHolder(name)
+        CompletionStage<Void> unused = peers.findHolder(name)
                 .thenAccept(found -> run(() -> {
                     asking = false;
                     boolean isNeeded = !closed && !members.isEmpty();
@@ -115,11 +123,11 @@ public final class LocalGroup implements SharedGroup {
     /** @param node the gateway that holds the group; null if none does */
     private void connect(@Nullable String node) {
         GroupConnection started = node == null
-                ? new GroupHolder(name, loop, this::usedElsewhere, this::lost)
-                : new DistantGroup(name, node, groups.incarnation(), loop, this::lost);
+                ? new GroupHolder(name, loop, peers, this::usedElsewhere, this::lost)
+                : new DistantGroup(name, node, loop, peers, this::lost);
         LOG.debug("group={} held by {}", name, node == null ? "this gateway" : node);
         connection = started;
-        connectedAt = loop.executor().ticker().nanoTime();
+        connectedAt = loop.nanoTime();
         started.start();
         members.forEach((member, joining) -> started.join(member, joining.order, () -> joining.joined.complete(null)));
     }
@@ -127,9 +135,9 @@ public final class LocalGroup implements SharedGroup {
     /** The group must not be closed while other gateways have members. */
     private void usedElsewhere(boolean isUsed) {
         if (isUsed) {
-            groups.use(this);
+            onUse.accept(this);
         } else {
-            groups.endUse(this);
+            onEndOfUse.accept(this);
         }
     }
 
@@ -138,7 +146,7 @@ public final class LocalGroup implements SharedGroup {
         connection = null;
         searching = true;
         long connectedMillis =
-                TimeUnit.NANOSECONDS.toMillis(loop.executor().ticker().nanoTime() - connectedAt);
+                TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - connectedAt);
         retryMillis =
                 connectedMillis > STABLE_MILLIS ? FIRST_RETRY_MILLIS : Math.min(2 * retryMillis, LAST_RETRY_MILLIS);
         searchAfter(retryMillis);
@@ -176,7 +184,7 @@ public final class LocalGroup implements SharedGroup {
     public void leave(GroupMember member, boolean isDoubtful) {
         run(() -> members.remove(member));
         tell(group -> group.leave(member, isDoubtful));
-        groups.endUse(this);
+        onEndOfUse.accept(this);
     }
 
     /** The last member has left. Completes when the session is given up. */
@@ -216,7 +224,7 @@ public final class LocalGroup implements SharedGroup {
             return held.handle(node, call) ? GroupAnswer.YES : GroupAnswer.WAIT;
         } else if (connection instanceof DistantGroup distant) {
             return distant.handle(call) ? GroupAnswer.YES : GroupAnswer.NO;
-        } else if (asking && groups.self().compareTo(node) < 0) {
+        } else if (asking && peers.self().compareTo(node) < 0) {
             return GroupAnswer.WAIT; // if two gateways search, the first by name takes the group
         }
         mustSearchAgain = true;

@@ -15,30 +15,19 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.jspecify.annotations.Nullable;
 
 /** The groups with members on this gateway, and those that it reads for members on other gateways. Safe for any thread. */
 public final class SharedGroups {
 
-    /** Larger messages are read from RocketMQ by the gateway of the member. */
-    private static final int MAX_MESSAGE = 8 << 10;
-
-    /** Most bytes of messages on the way to one gateway: other requests on the same connection must not wait for long. */
-    private static final int MAX_ON_THE_WAY = 256 << 10;
-
-    private final Peers peers;
-    private final Nodes nodes;
+    private final GroupPeers peers;
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
-    /** Bytes of messages that were sent to each gateway, and that it has not answered. */
-    private final ConcurrentHashMap<String, AtomicInteger> onTheWay = new ConcurrentHashMap<>();
 
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
     private record Entry(LocalGroup group, int uses) {}
 
     public SharedGroups(Peers peers, Nodes nodes, Meters meters) {
-        this.peers = peers;
-        this.nodes = nodes;
+        this.peers = new GroupPeers(peers, nodes);
         meters.gauge("mqtt_shared_groups", () -> status().size());
         meters.gauge("mqtt_shared_members", () -> sum(GroupStatus::members));
         meters.gauge("mqtt_shared_unfinished", () -> sum(GroupStatus::unfinished));
@@ -57,22 +46,22 @@ public final class SharedGroups {
      *
      * @param loop event loop for the group if this is its first member here
      */
-    public LocalGroup open(GroupName name, EventLoopServices loop) {
+    public LocalGroup open(GroupName name, GroupServices loop) {
         return groups.compute(
                         name,
                         (key, entry) -> entry == null
-                                ? new Entry(new LocalGroup(this, name, loop), 1)
+                                ? new Entry(new LocalGroup(name, loop, peers, this::use, this::endUse), 1)
                                 : new Entry(entry.group, entry.uses + 1))
                 .group;
     }
 
     /** Keeps a group open until {@link #endUse}. Does nothing if it is closed already. */
-    void use(LocalGroup group) {
+    private void use(LocalGroup group) {
         groups.computeIfPresent(
                 group.name(), (key, entry) -> entry.group == group ? new Entry(group, entry.uses + 1) : entry);
     }
 
-    void endUse(LocalGroup group) {
+    private void endUse(LocalGroup group) {
         groups.computeIfPresent(group.name(), (key, entry) -> {
             if (entry.group != group) {
                 return entry;
@@ -105,66 +94,6 @@ public final class SharedGroups {
                 .flatMap(entry -> entry.group.status().stream())
                 .sorted(Comparator.comparing(status -> status.name().toString()))
                 .toList();
-    }
-
-    /** Identifies this run of the gateway. */
-    long incarnation() {
-        return nodes.find(nodes.self()).map(Nodes.Node::incarnation).orElse(0L);
-    }
-
-    /**
-     * What a search for the gateway with a group's session found.
-     *
-     * @param holder null if no other gateway that can be reached has the session
-     * @param isOpen whether another gateway is still searching, and may take the session
-     */
-    record SearchResult(@Nullable String holder, boolean isOpen) {}
-
-    /** Asks all other gateways. Never fails. */
-    CompletionStage<SearchResult> findHolder(GroupName name) {
-        GroupCall question = new GroupCall.Members(name, incarnation(), List.of());
-        CompletableFuture<SearchResult> found = new CompletableFuture<>();
-        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
-        for (Nodes.Node node : nodes.living()) {
-            if (!node.name().equals(nodes.self()) && peers.isLinked(node.name())) {
-                answers.add(ask(node.name(), question)
-                        .handle((answer, fault) -> {
-                            if (fault == null && answer == GroupAnswer.YES) {
-                                found.complete(new SearchResult(node.name(), false));
-                            }
-                            return fault == null && answer == GroupAnswer.WAIT;
-                        })
-                        .toCompletableFuture());
-            }
-        }
-        CompletableFuture<Void> unused = CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenRun(() ->
-                        found.complete(new SearchResult(null, answers.stream().anyMatch(CompletableFuture::join))));
-        return found;
-    }
-
-    /** Whether a message may be sent to a gateway now. Then {@link #arrived} must follow. */
-    boolean maySend(String node, int bytes) {
-        AtomicInteger all = onTheWay.computeIfAbsent(node, name -> new AtomicInteger());
-        if (bytes > MAX_MESSAGE || all.get() + bytes > MAX_ON_THE_WAY) {
-            return false;
-        }
-        all.addAndGet(bytes);
-        return true;
-    }
-
-    void arrived(String node, int bytes) {
-        onTheWay.computeIfAbsent(node, name -> new AtomicInteger()).addAndGet(-bytes);
-    }
-
-    /** Sends a request to another gateway. */
-    CompletionStage<GroupAnswer> ask(String node, GroupCall call) {
-        return PortCall.invoke(() -> peers.ask(node, Service.GROUPS, call.encode()))
-                .thenApply(GroupAnswer::decode);
-    }
-
-    String self() {
-        return nodes.self();
     }
 
     private CompletionStage<Payload> answer(String node, GroupCall call) {

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.share;
+
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import java.util.function.Consumer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+
+/** The right of this gateway to the stored session of a group. Used once, on the event loop of the group. */
+public interface GroupClaim {
+
+    /** Why a claim ends. */
+    enum End {
+        /** The last member has left. */
+        LEFT,
+        TAKEN_OVER,
+        LEASE_LOST,
+        UNAVAILABLE,
+        INTERNAL_ERROR
+    }
+
+    /** @param unwritten changes after {@code claimed.state()} that the last owner could not write */
+    record Acquired(SessionStore.Claimed claimed, List<SessionChange> unwritten) {}
+
+    @FunctionalInterface
+    interface Factory {
+        /** @param expirySeconds how long the store keeps the session if this gateway fails */
+        GroupClaim create(SessionOwner owner, ClientId session, long expirySeconds);
+    }
+
+    /**
+     * Claims the session, and ends it on the gateway that had it.
+     *
+     * @param onDone gets null if a later claim was faster
+     */
+    void acquire(Consumer<@Nullable Acquired> onDone, Consumer<Throwable> onFailure);
+
+    /** Gives the claim up before its session has begun. */
+    void cancel();
+
+    /** @param expirySeconds how long the store keeps the session now; null: as long as when it began */
+    void end(List<SessionChange> unwritten, End reason, @Nullable Long expirySeconds);
+}

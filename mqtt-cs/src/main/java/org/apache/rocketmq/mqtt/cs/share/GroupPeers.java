@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.share;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+
+/** Asks other gateways about groups, and limits the messages that are on the way to them. Safe for any thread. */
+final class GroupPeers {
+
+    /** Larger messages are read from RocketMQ by the gateway of the member. */
+    private static final int MAX_MESSAGE = 8 << 10;
+
+    /** Most bytes of messages on the way to one gateway: other requests on the same connection must not wait for long. */
+    private static final int MAX_ON_THE_WAY = 256 << 10;
+
+    private final Peers peers;
+    private final Nodes nodes;
+    /** Bytes of messages that were sent to each gateway, and that it has not answered. */
+    private final ConcurrentHashMap<String, AtomicInteger> onTheWay = new ConcurrentHashMap<>();
+
+    GroupPeers(Peers peers, Nodes nodes) {
+        this.peers = peers;
+        this.nodes = nodes;
+    }
+
+    /** Identifies this run of the gateway. */
+    long incarnation() {
+        return nodes.find(nodes.self()).map(Nodes.Node::incarnation).orElse(0L);
+    }
+
+    /**
+     * What a search for the gateway with a group's session found.
+     *
+     * @param holder null if no other gateway that can be reached has the session
+     * @param isOpen whether another gateway is still searching, and may take the session
+     */
+    record SearchResult(@Nullable String holder, boolean isOpen) {}
+
+    /** Asks all other gateways. Never fails. */
+    CompletionStage<SearchResult> findHolder(GroupName name) {
+        GroupCall question = new GroupCall.Members(name, incarnation(), List.of());
+        CompletableFuture<SearchResult> found = new CompletableFuture<>();
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        for (Nodes.Node node : nodes.living()) {
+            if (!node.name().equals(nodes.self()) && peers.isLinked(node.name())) {
+                answers.add(ask(node.name(), question)
+                        .handle((answer, fault) -> {
+                            if (fault == null && answer == GroupAnswer.YES) {
+                                found.complete(new SearchResult(node.name(), false));
+                            }
+                            return fault == null && answer == GroupAnswer.WAIT;
+                        })
+                        .toCompletableFuture());
+            }
+        }
+        CompletableFuture<Void> unused = CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+                .thenRun(() ->
+                        found.complete(new SearchResult(null, answers.stream().anyMatch(CompletableFuture::join))));
+        return found;
+    }
+
+    /** Whether a message may be sent to a gateway now. Then {@link #arrived} must follow. */
+    boolean maySend(String node, int bytes) {
+        AtomicInteger all = onTheWay.computeIfAbsent(node, name -> new AtomicInteger());
+        if (bytes > MAX_MESSAGE || all.get() + bytes > MAX_ON_THE_WAY) {
+            return false;
+        }
+        all.addAndGet(bytes);
+        return true;
+    }
+
+    void arrived(String node, int bytes) {
+        onTheWay.computeIfAbsent(node, name -> new AtomicInteger()).addAndGet(-bytes);
+    }
+
+    /** Sends a request to another gateway. */
+    CompletionStage<GroupAnswer> ask(String node, GroupCall call) {
+        return PortCall.invoke(() -> peers.ask(node, Service.GROUPS, call.encode()))
+                .thenApply(GroupAnswer::decode);
+    }
+
+    String self() {
+        return nodes.self();
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.share;
+
+import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import io.netty.util.concurrent.EventExecutor;
+import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
+import org.apache.rocketmq.mqtt.cs.Ports;
+
+/**
+ * What the groups of one event loop need from their gateway. Event loop only.
+ *
+ * @param delays logs why the members of a group wait
+ */
+public record GroupServices(
+        EventExecutor executor,
+        ConnectSettings settings,
+        Ports ports,
+        EventLoopDelivery delivery,
+        CommitTimer commits,
+        GroupClaim.Factory claims,
+        BiConsumer<GroupName, String> delays) {
+
+    long nanoTime() {
+        return executor.ticker().nanoTime();
+    }
+}
