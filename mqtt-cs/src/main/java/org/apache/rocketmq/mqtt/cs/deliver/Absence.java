@@ -72,9 +72,9 @@ public final class Absence {
     }
 
     private void complete(StartPoint now) {
-        Map<String, Long> marks = new HashMap<>(latestEnd.marks());
-        marks.replaceAll((broker, mark) -> mark == StartPoint.UNKNOWN ? now.at(broker) : mark);
-        latestEnd = new StartPoint(marks);
+        Map<String, Long> positions = new HashMap<>(latestEnd.marks());
+        positions.replaceAll((broker, position) -> position == StartPoint.UNKNOWN ? now.at(broker) : position);
+        latestEnd = new StartPoint(positions);
     }
 
     private void askAgain() {

@@ -185,8 +185,8 @@ final class QueueWatch implements QueueListener {
     }
 
     private StartPoint earliest(StartPoint wanted) {
-        Map<String, Long> marks = new HashMap<>(from.marks());
-        marks.replaceAll((broker, mark) -> Math.min(mark, wanted.at(broker)));
-        return new StartPoint(marks);
+        Map<String, Long> positions = new HashMap<>(from.marks());
+        positions.replaceAll((broker, position) -> Math.min(position, wanted.at(broker)));
+        return new StartPoint(positions);
     }
 }

@@ -21,9 +21,9 @@ public interface SharedGroup {
     /**
      * The member's connection has ended, and its unanswered messages go to others.
      *
-     * @param isDoubtful whether the store may have moved messages of QoS 2 to the member's session
+     * @param hasUnknownResult whether the store may have moved messages of QoS 2 to the member's session
      */
-    void leave(GroupMember member, boolean isDoubtful);
+    void leave(GroupMember member, boolean hasUnknownResult);
 
     enum Reason {
         /** The message is larger than the client accepts. Other members may accept it. */

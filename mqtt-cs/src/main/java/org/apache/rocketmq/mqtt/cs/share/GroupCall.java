@@ -34,7 +34,7 @@ sealed interface GroupCall {
     record Member(long number, Qos qos, int window, boolean isStored, OrderBy order, boolean isStopped) {}
 
     /** The connection of a member has ended, see {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup#leave}. */
-    record Leave(GroupName group, long member, boolean isDoubtful) implements GroupCall {}
+    record Leave(GroupName group, long member, boolean hasUnknownResult) implements GroupCall {}
 
     record Answers(GroupName group, List<Answer> answers) implements GroupCall {}
 
@@ -55,7 +55,7 @@ sealed interface GroupCall {
             Qos qos,
             String broker,
             long offset,
-            long place,
+            long logPosition,
             @Nullable Message message) {
 
         static Entry of(GroupMessage message, boolean withContent) {
@@ -71,7 +71,7 @@ sealed interface GroupCall {
         }
 
         Delivery.Queued sourceIn(QueueName queue) {
-            return new Delivery.Queued(queue, broker, offset, place);
+            return new Delivery.Queued(queue, broker, offset, logPosition);
         }
     }
 
@@ -95,7 +95,7 @@ sealed interface GroupCall {
                 }
             } else if (this instanceof Leave leave) {
                 out.writeLong(leave.member);
-                out.writeBoolean(leave.isDoubtful);
+                out.writeBoolean(leave.hasUnknownResult);
             } else if (this instanceof Answers all) {
                 out.writeInt(all.answers.size());
                 for (Answer each : all.answers) {
@@ -122,7 +122,7 @@ sealed interface GroupCall {
         out.writeByte(entry.qos.level());
         CallFormat.text(out, entry.broker);
         out.writeLong(entry.offset);
-        out.writeLong(entry.place);
+        out.writeLong(entry.logPosition);
         out.writeBoolean(entry.message != null);
         if (entry.message != null) {
             CallFormat.message(out, entry.message);

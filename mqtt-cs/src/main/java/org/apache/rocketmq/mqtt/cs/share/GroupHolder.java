@@ -23,11 +23,11 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a group's session on this gateway and deals its messages to all members, also those on other gateways. Starts the
+ * Holds a group's session on this gateway and dispatches its messages to all members, also those on other gateways. Starts the
  * session again if the store may have moved messages of QoS 2 out of it without an answer: the stored state then shows which.
  * Event loop only, except for the methods of {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup}.
  */
-final class GroupHolder implements GroupConnection, GroupSession.Listener, Dealer.Output {
+final class GroupHolder implements GroupConnection, GroupSession.Listener, GroupDispatcher.Output {
 
     /** How long a gateway that stops waits for the members on other gateways. */
     private static final long FINISH_MILLIS = 2_000;
@@ -39,8 +39,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     private final EventExecutor executor;
     private final Consumer<Boolean> onUsedElsewhere;
     private final Runnable onLost;
-    private final Dealer dealer;
-    private final DistantMembers distant;
+    private final GroupDispatcher dispatcher;
+    private final RemoteMembers remote;
     private GroupSession session;
     /** Replaces the session as soon as it is ready. */
     private @Nullable GroupSession next;
@@ -50,7 +50,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     private @Nullable Future<?> timer;
     private boolean closed;
-    private boolean willTell;
+    private boolean willSend;
     private boolean usedElsewhere;
     private volatile GroupStatus status;
 
@@ -65,26 +65,26 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         this.onUsedElsewhere = onUsedElsewhere;
         this.onLost = onLost;
         this.status = new GroupStatus(name, 0, 0, 0, 0);
-        this.dealer = new Dealer(this, loop.settings().sharedDistribution(), loop::nanoTime);
-        this.distant = new DistantMembers(name, loop, peers, this, dealer, task -> run(() -> changeDistant(task)));
+        this.dispatcher = new GroupDispatcher(this, loop.settings().sharedDistribution(), loop::nanoTime);
+        this.remote = new RemoteMembers(name, loop, peers, this, dispatcher, task -> run(() -> changeRemote(task)));
         this.session = new GroupSession(name, loop, this);
     }
 
     @Override
     public void start() {
         timer = executor.scheduleAtFixedRate(
-                this::eachSecond, DistantGroup.SYNC_MILLIS, DistantGroup.SYNC_MILLIS, TimeUnit.MILLISECONDS);
+                this::eachSecond, RemoteGroup.SYNC_MILLIS, RemoteGroup.SYNC_MILLIS, TimeUnit.MILLISECONDS);
         session.start();
     }
 
     private void eachSecond() {
-        changeDistant(distant::dropSilent);
+        changeRemote(remote::dropSilent);
         status = new GroupStatus(
                 name,
-                dealer.members(),
-                dealer.unfinished(),
+                dispatcher.members(),
+                dispatcher.unfinished(),
                 session.backlog(),
-                TimeUnit.NANOSECONDS.toMillis(dealer.oldestNanos()));
+                TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()));
     }
 
     /** As it was within the last second. Safe for any thread. */
@@ -92,9 +92,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         return status;
     }
 
-    private void changeDistant(Runnable change) {
+    private void changeRemote(Runnable change) {
         change.run();
-        setUsedElsewhere(distant.exist());
+        setUsedElsewhere(remote.exist());
     }
 
     private void setUsedElsewhere(boolean hasMembers) {
@@ -107,12 +107,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     /** Handles a request of another gateway. Returns false if its members must wait until the session is ready. */
     boolean handle(String node, GroupCall call) {
         if (call instanceof GroupCall.Members members) {
-            changeDistant(() -> distant.update(node, members));
+            changeRemote(() -> remote.update(node, members));
             return joining == null || members.members().isEmpty();
         } else if (call instanceof GroupCall.Answers answers) {
-            distant.answered(node, answers.answers());
+            remote.answered(node, answers.answers());
         } else if (call instanceof GroupCall.Leave leave) {
-            changeDistant(() -> distant.leave(node, leave));
+            changeRemote(() -> remote.leave(node, leave));
         }
         return true;
     }
@@ -121,13 +121,13 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     public void join(GroupMember member, OrderBy order, Runnable onJoined) {
         Runnable join = () -> {
             if (order.isKept()) {
-                dealer.keepOrder(order);
+                dispatcher.keepOrder(order);
                 session.storeOrder(order);
             }
             if (member.isStored()) {
                 session.storedMemberJoined();
             }
-            dealer.join(member);
+            dispatcher.join(member);
             onJoined.run();
         };
         if (joining == null) {
@@ -145,9 +145,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         session = started;
         next = null;
         if (started.order().isKept()) {
-            dealer.keepOrder(started.order());
+            dispatcher.keepOrder(started.order());
         }
-        dealer.resumed(inflight);
+        dispatcher.resumed(inflight);
         if (joining != null) {
             Collection<Runnable> waiting = joining.values();
             joining = null;
@@ -157,7 +157,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     @Override
     public void received(GroupMessage message) {
-        dealer.deal(message);
+        dispatcher.dispatch(message);
     }
 
     @Override
@@ -188,38 +188,38 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
 
     @Override
     public void done(GroupMember member, GroupMessage message) {
-        run(() -> dealer.answered(member, message.source(), null));
+        run(() -> dispatcher.answered(member, message.source(), null));
     }
 
     @Override
     public void returned(GroupMember member, GroupMessage message, Reason reason) {
-        run(() -> dealer.answered(member, message.source(), reason));
+        run(() -> dispatcher.answered(member, message.source(), reason));
     }
 
     @Override
     public void stop(GroupMember member) {
-        run(() -> dealer.stop(member));
+        run(() -> dispatcher.stop(member));
     }
 
     @Override
     public void start(GroupMember member) {
-        run(() -> dealer.start(member));
+        run(() -> dispatcher.start(member));
     }
 
     @Override
-    public void leave(GroupMember member, boolean isDoubtful) {
+    public void leave(GroupMember member, boolean hasUnknownResult) {
         run(() -> {
             if (joining != null) {
                 joining.remove(member); // it has got nothing
                 return;
             }
             boolean mustBeginAgain =
-                    isDoubtful && (member.isStored() || member.qos() == Qos.EXACTLY_ONCE) && next == null;
+                    hasUnknownResult && (member.isStored() || member.qos() == Qos.EXACTLY_ONCE) && next == null;
             if (mustBeginAgain) {
-                dealer.tellMembers();
-                dealer.pause(); // no other member may get the messages in doubt
+                dispatcher.sendToMembers();
+                dispatcher.pause(); // no other member may get the messages whose result is not known
             }
-            dealer.leave(member, isDoubtful);
+            dispatcher.leave(member, hasUnknownResult);
             if (mustBeginAgain) {
                 beginAgain();
             }
@@ -227,7 +227,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     }
 
     /**
-     * Replaces the session. A new claim ends the doubt: later changes for the old one have no effect. All changes are
+     * Replaces the session. With a new claim the stored state is certain: later changes for the old one have no effect. All changes are
      * stored first: otherwise a message of QoS 2 could leave the group and not reach a client without a stored session.
      */
     private void beginAgain() {
@@ -254,12 +254,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
     }
 
     @Override
-    public void tellMembersSoon() {
-        if (!willTell) {
-            willTell = true;
+    public void sendToMembersSoon() {
+        if (!willSend) {
+            willSend = true;
             PortCall.execute(executor, () -> {
-                willTell = false;
-                dealer.tellMembers();
+                willSend = false;
+                dispatcher.sendToMembers();
             });
         }
     }
@@ -269,15 +269,15 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
         session.setWritable(writable);
     }
 
-    /** The next gateway with the group deals all messages again that the members have not finished. */
+    /** The next gateway with the group dispatches all messages again that the members have not finished. */
     @Override
     public void finish(Runnable then) {
-        dealer.pause();
+        dispatcher.pause();
         finish(then, FINISH_MILLIS);
     }
 
     private void finish(Runnable then, long millisLeft) {
-        if (closed || millisLeft <= 0 || !dealer.waitsForMembers()) {
+        if (closed || millisLeft <= 0 || !dispatcher.waitsForMembers()) {
             then.run();
         } else {
             Future<?> unused = executor.schedule(
@@ -292,7 +292,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Deale
             return;
         }
         ConnectSettings settings = loop.settings();
-        boolean mayEnd = settings.protocol().endsEmptyGroups() && joining == null && !distant.mayExist();
+        boolean mayEnd = settings.protocol().endsEmptyGroups() && joining == null && !remote.mayExist();
         stop();
         Duration expiry = settings.sharedGroupExpiry();
         if (session.hadStoredMember()) {

@@ -124,7 +124,7 @@ public final class LocalGroup implements SharedGroup {
     private void connect(@Nullable String node) {
         GroupConnection started = node == null
                 ? new GroupHolder(name, loop, peers, this::usedElsewhere, this::lost)
-                : new DistantGroup(name, node, loop, peers, this::lost);
+                : new RemoteGroup(name, node, loop, peers, this::lost);
         LOG.debug("group={} held by {}", name, node == null ? "this gateway" : node);
         connection = started;
         connectedAt = loop.nanoTime();
@@ -154,7 +154,7 @@ public final class LocalGroup implements SharedGroup {
 
     private void tell(Consumer<GroupConnection> task) {
         run(() -> {
-            if (connection != null) { // otherwise the group deals its unfinished messages again
+            if (connection != null) { // otherwise the group dispatches its unfinished messages again
                 task.accept(connection);
             }
         });
@@ -181,9 +181,9 @@ public final class LocalGroup implements SharedGroup {
     }
 
     @Override
-    public void leave(GroupMember member, boolean isDoubtful) {
+    public void leave(GroupMember member, boolean hasUnknownResult) {
         run(() -> members.remove(member));
-        tell(group -> group.leave(member, isDoubtful));
+        tell(group -> group.leave(member, hasUnknownResult));
         onEndOfUse.accept(this);
     }
 
@@ -222,8 +222,8 @@ public final class LocalGroup implements SharedGroup {
     private GroupAnswer answerNow(String node, GroupCall call) {
         if (connection instanceof GroupHolder held) {
             return held.handle(node, call) ? GroupAnswer.YES : GroupAnswer.WAIT;
-        } else if (connection instanceof DistantGroup distant) {
-            return distant.handle(call) ? GroupAnswer.YES : GroupAnswer.NO;
+        } else if (connection instanceof RemoteGroup remote) {
+            return remote.handle(call) ? GroupAnswer.YES : GroupAnswer.NO;
         } else if (asking && peers.self().compareTo(node) < 0) {
             return GroupAnswer.WAIT; // if two gateways search, the first by name takes the group
         }

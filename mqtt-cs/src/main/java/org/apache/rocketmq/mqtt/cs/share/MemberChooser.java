@@ -10,13 +10,13 @@ import java.util.concurrent.ThreadLocalRandom;
 /** Chooses the member for the next message of a group, as its {@link Distribution} says. Event loop only. */
 final class MemberChooser {
 
-    private static final Comparator<Seat> BY_FREE_WINDOW = Comparator.comparingDouble(Seat::freePart)
-            .thenComparing(Seat::givenNumber, Comparator.reverseOrder());
+    private static final Comparator<MemberState> BY_FREE_WINDOW = Comparator.comparingDouble(MemberState::freePart)
+            .thenComparing(MemberState::givenNumber, Comparator.reverseOrder());
 
     private final Distribution distribution;
 
     /** The member that got the last message; null if it has left. */
-    private @Nullable Seat last;
+    private @Nullable MemberState last;
 
     MemberChooser(Distribution distribution) {
         this.distribution = distribution;
@@ -25,23 +25,23 @@ final class MemberChooser {
     /**
      * Returns the member for a message; null if the message must wait.
      *
-     * @param seats all members that take the message, at least one
+     * @param members all members that take the message, at least one
      */
     @Nullable
-    Seat choose(List<Seat> seats, Message message) {
+    MemberState choose(List<MemberState> members, Message message) {
         return switch (distribution) {
-            case FREE_WINDOW -> seats.stream().filter(Seat::hasRoom).max(BY_FREE_WINDOW).orElse(null);
-            case ROUND_ROBIN -> nextInRotation(seats);
-            case RANDOM -> anyFree(seats);
-            case STICKY -> ifFree(last != null && seats.contains(last) ? last : seats.get(0));
-            case HASH_CLIENT -> byHash(seats, String.valueOf(message.publisher()));
-            case HASH_TOPIC -> byHash(seats, message.topic().value());
+            case FREE_WINDOW -> members.stream().filter(MemberState::hasRoom).max(BY_FREE_WINDOW).orElse(null);
+            case ROUND_ROBIN -> nextInRotation(members);
+            case RANDOM -> anyFree(members);
+            case STICKY -> ifFree(last != null && members.contains(last) ? last : members.get(0));
+            case HASH_CLIENT -> byHash(members, String.valueOf(message.publisher()));
+            case HASH_TOPIC -> byHash(members, message.topic().value());
         };
     }
 
     /** The member of the last message, if it acknowledges at once and may get several together; otherwise null. */
     @Nullable
-    Seat sameAgain() {
+    MemberState sameAgain() {
         boolean mayRepeat = distribution == Distribution.FREE_WINDOW || distribution == Distribution.RANDOM;
         return mayRepeat && last != null && last.mayGetMore() ? last : null;
     }
@@ -54,20 +54,20 @@ final class MemberChooser {
         };
     }
 
-    void given(Seat seat) {
-        last = seat;
+    void given(MemberState state) {
+        last = state;
     }
 
-    void left(Seat seat) {
-        if (last == seat) {
+    void left(MemberState state) {
+        if (last == state) {
             last = null;
         }
     }
 
-    private @Nullable Seat nextInRotation(List<Seat> seats) {
-        int first = seats.indexOf(last) + 1;
-        for (int i = 0; i < seats.size(); i++) {
-            Seat next = seats.get((first + i) % seats.size());
+    private @Nullable MemberState nextInRotation(List<MemberState> members) {
+        int first = members.indexOf(last) + 1;
+        for (int i = 0; i < members.size(); i++) {
+            MemberState next = members.get((first + i) % members.size());
             if (next.hasRoom()) {
                 return next;
             }
@@ -75,16 +75,16 @@ final class MemberChooser {
         return null;
     }
 
-    private static @Nullable Seat anyFree(List<Seat> seats) {
-        List<Seat> free = seats.stream().filter(Seat::hasRoom).toList();
+    private static @Nullable MemberState anyFree(List<MemberState> members) {
+        List<MemberState> free = members.stream().filter(MemberState::hasRoom).toList();
         return free.isEmpty() ? null : free.get(ThreadLocalRandom.current().nextInt(free.size()));
     }
 
-    private static @Nullable Seat byHash(List<Seat> seats, String key) {
-        return ifFree(seats.get(Math.floorMod(key.hashCode() * 0x9E3779B9, seats.size())));
+    private static @Nullable MemberState byHash(List<MemberState> members, String key) {
+        return ifFree(members.get(Math.floorMod(key.hashCode() * 0x9E3779B9, members.size())));
     }
 
-    private static @Nullable Seat ifFree(Seat seat) {
-        return seat.hasRoom() ? seat : null;
+    private static @Nullable MemberState ifFree(MemberState state) {
+        return state.hasRoom() ? state : null;
     }
 }

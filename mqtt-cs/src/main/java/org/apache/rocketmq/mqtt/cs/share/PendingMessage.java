@@ -6,8 +6,8 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A message that a group has received and no member has finished. Owned by its {@link Dealer}. */
-final class Flight {
+/** A message that a group has received and no member has finished. Owned by its {@link GroupDispatcher}. */
+final class PendingMessage {
 
     /** The order in which the group received its messages. */
     final long number;
@@ -18,7 +18,7 @@ final class Flight {
 
     /** The member that has the message; null while it waits. */
     @Nullable
-    Seat seat;
+    MemberState holder;
 
     /** When the member got the message. */
     long givenNanos;
@@ -28,9 +28,9 @@ final class Flight {
     String key;
 
     /** Members that do not accept the message because of its size. */
-    final Set<Seat> refusedBy = new HashSet<>(0);
+    final Set<MemberState> refusedBy = new HashSet<>(0);
 
-    Flight(long number, long sinceNanos, GroupMessage message) {
+    PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
         this.message = message;

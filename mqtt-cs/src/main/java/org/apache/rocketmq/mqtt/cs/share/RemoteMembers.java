@@ -22,12 +22,12 @@ import org.apache.rocketmq.mqtt.cs.share.GroupCall.Answer;
  * The members on other gateways of a group that this one holds. They leave if their gateway has not named them for {@value
  * #LONGEST_SILENCE_MILLIS} ms, or does not accept a message. Event loop only.
  */
-final class DistantMembers {
+final class RemoteMembers {
 
-    static final long LONGEST_SILENCE_MILLIS = 4 * DistantGroup.SYNC_MILLIS;
+    static final long LONGEST_SILENCE_MILLIS = 4 * RemoteGroup.SYNC_MILLIS;
 
     private final GroupConnection group;
-    private final Dealer dealer;
+    private final GroupDispatcher dispatcher;
     private final Executor executor;
     private final GroupName name;
     private final QueueName queue;
@@ -98,16 +98,16 @@ final class DistantMembers {
 
     /**
      * @param group where the members join and leave
-     * @param dealer gets their answers
+     * @param dispatcher gets their answers
      * @param executor runs a change of the members on the event loop, unless the group has ended
      */
-    DistantMembers(GroupName name, GroupServices loop, GroupPeers peers, GroupConnection group, Dealer dealer, Executor executor) {
+    RemoteMembers(GroupName name, GroupServices loop, GroupPeers peers, GroupConnection group, GroupDispatcher dispatcher, Executor executor) {
         this.name = name;
         this.queue = loop.ports().queues().queueOf(name.filter());
         this.clock = loop::nanoTime;
         this.peers = peers;
         this.group = group;
-        this.dealer = dealer;
+        this.dispatcher = dispatcher;
         this.executor = executor;
     }
 
@@ -163,13 +163,13 @@ final class DistantMembers {
         gateways.values().removeIf(gateway -> gateway.members.isEmpty());
     }
 
-    private void leave(Gateway gateway, long number, boolean isDoubtful) {
+    private void leave(Gateway gateway, long number, boolean hasUnknownResult) {
         Member member = gateway.members.remove(number);
         if (member != null) {
-            if (isDoubtful) {
+            if (hasUnknownResult) {
                 lost.add(member.node);
             }
-            group.leave(member, isDoubtful);
+            group.leave(member, hasUnknownResult);
         }
     }
 
@@ -180,7 +180,7 @@ final class DistantMembers {
     void leave(String node, GroupCall.Leave call) {
         Gateway gateway = gateways.get(node);
         if (gateway != null) {
-            leave(gateway, call.member(), call.isDoubtful());
+            leave(gateway, call.member(), call.hasUnknownResult());
             removeEmptyGateways();
         }
     }
@@ -190,7 +190,7 @@ final class DistantMembers {
         for (Answer answer : answers) {
             Member member = gateway == null ? null : gateway.members.get(answer.member());
             if (member != null) {
-                dealer.answered(member, answer.entry().sourceIn(queue), answer.reason());
+                dispatcher.answered(member, answer.entry().sourceIn(queue), answer.reason());
             }
         }
     }

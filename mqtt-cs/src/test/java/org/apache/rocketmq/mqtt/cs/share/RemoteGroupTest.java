@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway with members of a group that another gateway reads. */
-final class DistantGroupTest {
+final class RemoteGroupTest {
 
     private static final String SHARED = "$share/g/a";
 

@@ -9,19 +9,19 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 
-/** One member of a group, as its {@link Dealer} sees it: the messages that it has not answered. */
-final class Seat {
+/** One member of a group, as its {@link GroupDispatcher} sees it: the messages that it has not answered. */
+final class MemberState {
 
     /** Most bytes that a member has at once. One larger message is allowed. */
     private static final long MAX_BYTES = 1 << 20;
 
     final GroupMember member;
     /** In the order in which the member got them. */
-    final Set<Flight> held = new LinkedHashSet<>();
+    final Set<PendingMessage> held = new LinkedHashSet<>();
 
     private long bytes;
     private long givenNumber;
-    private List<GroupMessage> untold = new ArrayList<>();
+    private List<GroupMessage> unsent = new ArrayList<>();
 
     /** Messages that a quick member gets together: fewer, larger packets cost less than many small ones. */
     private static final int MAX_TOGETHER = 8;
@@ -36,7 +36,7 @@ final class Seat {
 
     boolean stopped;
 
-    Seat(GroupMember member) {
+    MemberState(GroupMember member) {
         this.member = member;
     }
 
@@ -61,36 +61,36 @@ final class Seat {
 
     /** Whether the next message may also go to this member, which is about to get some. */
     boolean mayGetMore() {
-        return isQuick && !untold.isEmpty() && untold.size() < MAX_TOGETHER && hasRoom();
+        return isQuick && !unsent.isEmpty() && unsent.size() < MAX_TOGETHER && hasRoom();
     }
 
     /** The client has acknowledged a message. */
-    void done(Flight flight, long nowNanos) {
-        if (remove(flight)) {
-            isQuick = nowNanos - flight.givenNanos < QUICK_NANOS;
+    void done(PendingMessage pending, long nowNanos) {
+        if (remove(pending)) {
+            isQuick = nowNanos - pending.givenNanos < QUICK_NANOS;
         }
     }
 
-    void add(Flight flight) {
-        held.add(flight);
-        givenNumber = flight.number;
-        bytes += flight.message.message().weight();
-        untold.add(flight.message);
+    void add(PendingMessage pending) {
+        held.add(pending);
+        givenNumber = pending.number;
+        bytes += pending.message.message().weight();
+        unsent.add(pending.message);
     }
 
     /** Returns false if the member does not have the message. */
-    boolean remove(Flight flight) {
-        boolean isHeld = held.remove(flight);
+    boolean remove(PendingMessage pending) {
+        boolean isHeld = held.remove(pending);
         if (isHeld) {
-            bytes -= flight.message.message().weight();
+            bytes -= pending.message.message().weight();
         }
         return isHeld;
     }
 
     /** The messages that the member must be given now. */
-    List<GroupMessage> takeUntold() {
-        List<GroupMessage> now = untold;
-        untold = new ArrayList<>();
+    List<GroupMessage> takeUnsent() {
+        List<GroupMessage> now = unsent;
+        unsent = new ArrayList<>();
         return now;
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A group with members on two gateways. */
-final class DistantMembersTest {
+final class RemoteMembersTest {
 
     private static final String SHARED = "$share/g/a";
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-final class DealerTest {
+final class GroupDispatcherTest {
 
     private static final Claim GROUP = new Claim(new ClientId("group"), 1);
 
@@ -33,13 +33,13 @@ final class DealerTest {
     private int expired;
     private long lastOffset;
 
-    private Dealer dealer(Distribution distribution) {
-        Dealer dealer = new Dealer(new Recorder(), distribution, () -> 0);
-        dealer.resumed(Set.of());
-        return dealer;
+    private GroupDispatcher dispatcher(Distribution distribution) {
+        GroupDispatcher dispatcher = new GroupDispatcher(new Recorder(), distribution, () -> 0);
+        dispatcher.resumed(Set.of());
+        return dispatcher;
     }
 
-    private final class Recorder implements Dealer.Output {
+    private final class Recorder implements GroupDispatcher.Output {
         @Override
         public void finished(GroupMessage message) {
             finished.add(message);
@@ -51,7 +51,7 @@ final class DealerTest {
         }
 
         @Override
-        public void tellMembersSoon() {}
+        public void sendToMembersSoon() {}
 
         @Override
         public void setWritable(boolean now) {
@@ -97,55 +97,55 @@ final class DealerTest {
                 message);
     }
 
-    private void deal(Dealer dealer, String... topics) {
+    private void dispatch(GroupDispatcher dispatcher, String... topics) {
         for (String topic : topics) {
-            dealer.deal(message(topic));
+            dispatcher.dispatch(message(topic));
         }
-        dealer.tellMembers();
+        dispatcher.sendToMembers();
     }
 
-    private static Member join(Dealer dealer, String name, int window) {
+    private static Member join(GroupDispatcher dispatcher, String name, int window) {
         Member member = new Member(name, window);
-        dealer.join(member);
+        dispatcher.join(member);
         return member;
     }
 
-    private static void acknowledge(Dealer dealer, Member member) {
+    private static void acknowledge(GroupDispatcher dispatcher, Member member) {
         List<GroupMessage> all = List.copyOf(member.has);
         member.has.clear();
-        all.forEach(each -> dealer.done(member, each.source()));
-        dealer.tellMembers();
+        all.forEach(each -> dispatcher.done(member, each.source()));
+        dispatcher.sendToMembers();
     }
 
     @Test
     void aFullMemberDoesNotStopTheOthers() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
-        Member full = join(dealer, "full", 1);
-        Member free = join(dealer, "free", 3);
-        deal(dealer, "a", "a", "a", "a");
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member full = join(dispatcher, "full", 1);
+        Member free = join(dispatcher, "free", 3);
+        dispatch(dispatcher, "a", "a", "a", "a");
         assertThat(full.has).hasSize(1);
         assertThat(free.has).hasSize(3);
         assertThat(writable).isFalse();
 
-        acknowledge(dealer, free);
+        acknowledge(dispatcher, free);
         assertThat(writable).isTrue();
-        deal(dealer, "a", "a", "a");
+        dispatch(dispatcher, "a", "a", "a");
         assertThat(free.has).hasSize(3);
         assertThat(full.has).hasSize(1);
     }
 
     @Test
     void membersThatAreAlwaysReadyGetTheirTurns() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
         List<Member> members = List.of(new Member("one", 9), new Member("two", 9), new Member("three", 9));
-        members.forEach(dealer::join);
+        members.forEach(dispatcher::join);
         List<String> got = new ArrayList<>();
         for (int i = 0; i < 6; i++) {
-            deal(dealer, "a");
+            dispatch(dispatcher, "a");
             for (Member member : members) {
                 if (!member.has.isEmpty()) {
                     got.add(member.name());
-                    acknowledge(dealer, member);
+                    acknowledge(dispatcher, member);
                 }
             }
         }
@@ -157,50 +157,50 @@ final class DealerTest {
 
     @Test
     void aQuickMemberGetsSeveralMessagesTogether() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
-        Member quick = join(dealer, "quick", 20);
-        deal(dealer, "a");
-        acknowledge(dealer, quick);
-        Member unknown = join(dealer, "unknown", 20);
-        IntStream.range(0, 10).forEach(i -> dealer.deal(message("a")));
-        dealer.tellMembers();
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member quick = join(dispatcher, "quick", 20);
+        dispatch(dispatcher, "a");
+        acknowledge(dispatcher, quick);
+        Member unknown = join(dispatcher, "unknown", 20);
+        IntStream.range(0, 10).forEach(i -> dispatcher.dispatch(message("a")));
+        dispatcher.sendToMembers();
         assertThat(quick.has).hasSizeGreaterThanOrEqualTo(8);
-        dealer.leave(quick, false);
-        dealer.tellMembers();
+        dispatcher.leave(quick, false);
+        dispatcher.sendToMembers();
         assertThat(unknown.has).hasSize(10);
     }
 
     @Test
     void roundRobinGivesEachMemberItsTurn() {
-        Dealer dealer = dealer(Distribution.ROUND_ROBIN);
-        Member one = join(dealer, "one", 9);
-        Member two = join(dealer, "two", 9);
-        deal(dealer, "a", "a", "a", "a");
+        GroupDispatcher dispatcher = dispatcher(Distribution.ROUND_ROBIN);
+        Member one = join(dispatcher, "one", 9);
+        Member two = join(dispatcher, "two", 9);
+        dispatch(dispatcher, "a", "a", "a", "a");
         assertThat(one.payloads()).containsExactly("a0", "a2");
         assertThat(two.payloads()).containsExactly("a1", "a3");
     }
 
     @Test
     void stickyKeepsOneMemberUntilItLeaves() {
-        Dealer dealer = dealer(Distribution.STICKY);
-        Member one = join(dealer, "one", 2);
-        Member two = join(dealer, "two", 9);
-        deal(dealer, "a", "a", "a");
+        GroupDispatcher dispatcher = dispatcher(Distribution.STICKY);
+        Member one = join(dispatcher, "one", 2);
+        Member two = join(dispatcher, "two", 9);
+        dispatch(dispatcher, "a", "a", "a");
         assertThat(one.payloads()).containsExactly("a0", "a1");
         assertThat(two.has).isEmpty();
-        dealer.leave(one, false);
-        dealer.tellMembers();
+        dispatcher.leave(one, false);
+        dispatcher.sendToMembers();
         assertThat(two.payloads()).containsExactly("a0", "a1", "a2");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"HASH_TOPIC", "HASH_CLIENT"})
     void hashKeepsATopicOrPublisherWithItsMember(Distribution distribution) {
-        Dealer dealer = dealer(distribution);
-        Member one = join(dealer, "one", 99);
-        Member two = join(dealer, "two", 99);
+        GroupDispatcher dispatcher = dispatcher(distribution);
+        Member one = join(dispatcher, "one", 99);
+        Member two = join(dispatcher, "two", 99);
         for (int i = 0; i < 3; i++) {
-            deal(dealer, "a", "b", "c", "d", "e", "f", "g", "h");
+            dispatch(dispatcher, "a", "b", "c", "d", "e", "f", "g", "h");
         }
         Set<TopicName> ofOne = topics(one);
         assertThat(ofOne).isNotEmpty().doesNotContainAnyElementsOf(topics(two));
@@ -215,48 +215,48 @@ final class DealerTest {
 
     @Test
     void aTopicStaysWithItsMemberWhileMessagesAreUnfinished() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
-        dealer.keepOrder(new OrderBy(OrderBy.TOPIC));
-        Member one = join(dealer, "one", 2);
-        deal(dealer, "a", "a", "a");
-        Member two = join(dealer, "two", 2);
-        deal(dealer, "b");
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
+        Member one = join(dispatcher, "one", 2);
+        dispatch(dispatcher, "a", "a", "a");
+        Member two = join(dispatcher, "two", 2);
+        dispatch(dispatcher, "b");
         assertThat(one.payloads()).containsExactly("a0", "a1");
         assertThat(two.payloads()).containsExactly("b3");
-        acknowledge(dealer, one);
+        acknowledge(dispatcher, one);
         assertThat(one.payloads().size() + two.payloads().size()).isEqualTo(2);
         assertThat(finished).hasSize(2);
     }
 
     @Test
     void aMessageThatNobodyAcceptsIsFinished() {
-        Dealer dealer = dealer(Distribution.ROUND_ROBIN);
-        Member one = join(dealer, "one", 2);
-        Member two = join(dealer, "two", 2);
-        deal(dealer, "a");
+        GroupDispatcher dispatcher = dispatcher(Distribution.ROUND_ROBIN);
+        Member one = join(dispatcher, "one", 2);
+        Member two = join(dispatcher, "two", 2);
+        dispatch(dispatcher, "a");
         GroupMessage large = one.has.remove(0);
-        dealer.returned(one, large.source(), Reason.TOO_LARGE);
-        dealer.tellMembers();
+        dispatcher.returned(one, large.source(), Reason.TOO_LARGE);
+        dispatcher.sendToMembers();
         assertThat(two.has).containsExactly(large);
-        dealer.returned(two, large.source(), Reason.TOO_LARGE);
+        dispatcher.returned(two, large.source(), Reason.TOO_LARGE);
         assertThat(finished).containsExactly(large);
     }
 
     @Test
     void aRefusedMessageDoesNotStopTheGroupWhileItWaitsForABusyMember() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
-        Member busy = join(dealer, "busy", 1);
-        deal(dealer, "a");
-        Member small = join(dealer, "small", 9);
-        deal(dealer, "b");
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        Member busy = join(dispatcher, "busy", 1);
+        dispatch(dispatcher, "a");
+        Member small = join(dispatcher, "small", 9);
+        dispatch(dispatcher, "b");
         GroupMessage large = small.has.remove(0);
-        dealer.returned(small, large.source(), Reason.TOO_LARGE);
+        dispatcher.returned(small, large.source(), Reason.TOO_LARGE);
         assertThat(writable).isTrue();
-        deal(dealer, "c");
+        dispatch(dispatcher, "c");
         assertThat(small.payloads()).containsExactly("c2");
 
-        dealer.leave(busy, false);
-        dealer.tellMembers();
+        dispatcher.leave(busy, false);
+        dispatcher.sendToMembers();
         assertThat(finished).containsExactly(large);
         assertThat(small.payloads()).containsExactly("c2", "a0");
         assertThat(writable).isTrue();
@@ -264,17 +264,17 @@ final class DealerTest {
 
     @Test
     void anOrderedGroupDoesNotGiveARefusedMessageToTheSameMemberAgain() {
-        Dealer dealer = dealer(Distribution.ROUND_ROBIN);
-        dealer.keepOrder(new OrderBy(OrderBy.TOPIC));
-        Member small = join(dealer, "small", 9);
-        Member large = join(dealer, "large", 9);
-        deal(dealer, "a", "a");
-        dealer.returned(small, small.has.remove(0).source(), Reason.TOO_LARGE);
-        deal(dealer, "a");
+        GroupDispatcher dispatcher = dispatcher(Distribution.ROUND_ROBIN);
+        dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
+        Member small = join(dispatcher, "small", 9);
+        Member large = join(dispatcher, "large", 9);
+        dispatch(dispatcher, "a", "a");
+        dispatcher.returned(small, small.has.remove(0).source(), Reason.TOO_LARGE);
+        dispatch(dispatcher, "a");
         assertThat(small.payloads()).containsExactly("a1");
         assertThat(large.has).isEmpty();
 
-        acknowledge(dealer, small);
+        acknowledge(dispatcher, small);
         assertThat(large.payloads()).containsExactly("a0", "a2");
     }
 
@@ -284,8 +284,8 @@ final class DealerTest {
     void keepsTheOrderOfEachTopicInAnyCase(Distribution distribution) {
         Random random = new Random(14);
         for (int run = 0; run < 50; run++) {
-            Dealer dealer = dealer(distribution);
-            dealer.keepOrder(new OrderBy(OrderBy.TOPIC));
+            GroupDispatcher dispatcher = dispatcher(distribution);
+            dispatcher.keepOrder(new OrderBy(OrderBy.TOPIC));
             finished.clear();
             lastOffset = 0;
             List<Member> members = new ArrayList<>();
@@ -294,25 +294,25 @@ final class DealerTest {
                 if (members.isEmpty() || choice == 0) {
                     Member member = new Member("member" + step, 1 + random.nextInt(4));
                     members.add(member);
-                    dealer.join(member);
+                    dispatcher.join(member);
                 } else if (choice == 1) {
-                    dealer.leave(members.remove(random.nextInt(members.size())), random.nextBoolean());
+                    dispatcher.leave(members.remove(random.nextInt(members.size())), random.nextBoolean());
                 } else if (choice < 6 && writable) {
-                    dealer.deal(message("t" + random.nextInt(3)));
+                    dispatcher.dispatch(message("t" + random.nextInt(3)));
                 } else {
                     Member member = members.get(random.nextInt(members.size()));
                     if (!member.has.isEmpty()) { // clients acknowledge in order
-                        dealer.done(member, member.has.remove(0).source());
+                        dispatcher.done(member, member.has.remove(0).source());
                     }
                 }
-                dealer.tellMembers();
+                dispatcher.sendToMembers();
             }
             Member last = new Member("last", 9);
-            dealer.join(last);
-            members.forEach(member -> dealer.leave(member, true));
-            dealer.tellMembers();
+            dispatcher.join(last);
+            members.forEach(member -> dispatcher.leave(member, true));
+            dispatcher.sendToMembers();
             while (!last.has.isEmpty()) {
-                acknowledge(dealer, last);
+                acknowledge(dispatcher, last);
             }
             assertThat(finished).as("run %d", run).hasSize((int) lastOffset).doesNotHaveDuplicates();
             for (String topic : List.of("t0", "t1", "t2")) {
@@ -327,14 +327,14 @@ final class DealerTest {
 
     @Test
     void givesNoMessageThatHasExpiredWhileItWaited_MQTT5_3_3_2_5() {
-        Dealer dealer = dealer(Distribution.FREE_WINDOW);
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
         GroupMessage first = message("a");
         GroupMessage late = new GroupMessage(GROUP, first.packetId(), first.qos(), first.source(), first.message(), 1);
-        dealer.deal(late);
-        deal(dealer, "b");
+        dispatcher.dispatch(late);
+        dispatch(dispatcher, "b");
         Member member = new Member("member", 5);
-        dealer.join(member);
-        dealer.tellMembers();
+        dispatcher.join(member);
+        dispatcher.sendToMembers();
         assertThat(member.payloads()).containsExactly("b1");
         assertThat(finished).containsExactly(late);
         assertThat(expired).isOne();

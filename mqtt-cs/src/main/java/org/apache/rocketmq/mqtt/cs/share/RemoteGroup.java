@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A group that another gateway reads. That gateway chooses the member for each message, and this one reads the
  * message from RocketMQ. Event loop only, except for the methods of {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup}.
  */
-final class DistantGroup implements GroupConnection {
+final class RemoteGroup implements GroupConnection {
 
     static final long SYNC_MILLIS = 1_000;
 
@@ -42,7 +42,7 @@ final class DistantGroup implements GroupConnection {
     private final GroupPeers peers;
     private final LightQueues queues;
     private final Runnable onLost;
-    private final Map<GroupMember, Place> places = new LinkedHashMap<>();
+    private final Map<GroupMember, RemoteMember> members = new LinkedHashMap<>();
     private List<Answer> answers = new ArrayList<>();
     private long lastNumber;
     private @Nullable Future<?> timer;
@@ -53,7 +53,7 @@ final class DistantGroup implements GroupConnection {
     private boolean mustSyncAgain;
 
     /** A member as the other gateway knows it. */
-    private static final class Place {
+    private static final class RemoteMember {
         final long number;
         final GroupMember member;
         final OrderBy order;
@@ -69,7 +69,7 @@ final class DistantGroup implements GroupConnection {
         /** A message that could not be read, and all later ones: they go back to the group in their order. */
         List<Answer> unread = new ArrayList<>(0);
 
-        Place(long number, GroupMember member, OrderBy order, Runnable onJoined) {
+        RemoteMember(long number, GroupMember member, OrderBy order, Runnable onJoined) {
             this.number = number;
             this.member = member;
             this.order = order;
@@ -78,7 +78,7 @@ final class DistantGroup implements GroupConnection {
     }
 
     /** @param onLost called once if the other gateway does not answer, or does not hold the group any more */
-    DistantGroup(GroupName name, String node, GroupServices loop, GroupPeers peers, Runnable onLost) {
+    RemoteGroup(GroupName name, String node, GroupServices loop, GroupPeers peers, Runnable onLost) {
         this.name = name;
         this.node = node;
         this.incarnation = peers.incarnation();
@@ -95,7 +95,7 @@ final class DistantGroup implements GroupConnection {
 
     @Override
     public void join(GroupMember member, OrderBy order, Runnable onJoined) {
-        places.put(member, new Place(++lastNumber, member, order, onJoined));
+        members.put(member, new RemoteMember(++lastNumber, member, order, onJoined));
         membersChanged();
     }
 
@@ -113,20 +113,20 @@ final class DistantGroup implements GroupConnection {
         syncAfter(SYNC_MILLIS);
         syncing = true;
         mustSyncAgain = false;
-        List<Place> told = List.copyOf(places.values());
-        List<GroupCall.Member> members = told.stream()
-                .map(place -> new GroupCall.Member(
-                        place.number,
-                        place.member.qos(),
-                        place.member.window(),
-                        place.member.isStored(),
-                        place.order,
-                        place.isStopped))
+        List<RemoteMember> told = List.copyOf(members.values());
+        List<GroupCall.Member> all = told.stream()
+                .map(remote -> new GroupCall.Member(
+                        remote.number,
+                        remote.member.qos(),
+                        remote.member.window(),
+                        remote.member.isStored(),
+                        remote.order,
+                        remote.isStopped))
                 .toList();
-        ask(new GroupCall.Members(name, incarnation, members), () -> {
-            for (Place place : told) {
-                Runnable onJoined = place.onJoined;
-                place.onJoined = null;
+        ask(new GroupCall.Members(name, incarnation, all), () -> {
+            for (RemoteMember remote : told) {
+                Runnable onJoined = remote.onJoined;
+                remote.onJoined = null;
                 if (onJoined != null) {
                     onJoined.run();
                 }
@@ -179,14 +179,14 @@ final class DistantGroup implements GroupConnection {
         if (!(call instanceof GroupCall.Give give)) {
             return false;
         }
-        places.values().stream()
-                .filter(place -> place.number == give.member())
+        members.values().stream()
+                .filter(remote -> remote.number == give.member())
                 .findFirst()
-                .ifPresent(place -> give(place, give.entries()));
+                .ifPresent(remote -> give(remote, give.entries()));
         return true;
     }
 
-    private void give(Place place, List<Entry> entries) {
+    private void give(RemoteMember remote, List<Entry> entries) {
         for (Entry entry : entries) {
             Delivery.Queued source =
                     entry.sourceIn(queues.queueOf(name.filter()));
@@ -195,16 +195,16 @@ final class DistantGroup implements GroupConnection {
                             .thenApply(stored -> stored.map(StoredMessage::message))
                             .toCompletableFuture()
                     : CompletableFuture.completedFuture(Optional.of(entry.message()));
-            place.last = place.last
+            remote.last = remote.last
                     .thenCombine(found, (before, stored) -> stored)
                     .handle((stored, fault) -> {
-                        if (fault == null && place.unread.isEmpty()) {
-                            read(place, entry, source, stored);
+                        if (fault == null && remote.unread.isEmpty()) {
+                            read(remote, entry, source, stored);
                         } else {
-                            place.unread.add(new Answer(place.number, Reason.UNSENT, entry));
-                            if (place.unread.size() == 1) {
+                            remote.unread.add(new Answer(remote.number, Reason.UNSENT, entry));
+                            if (remote.unread.size() == 1) {
                                 Future<?> unused = loop.executor()
-                                        .schedule(() -> giveBack(place), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                                        .schedule(() -> giveBack(remote), RETRY_MILLIS, TimeUnit.MILLISECONDS);
                             }
                         }
                         return null;
@@ -212,23 +212,23 @@ final class DistantGroup implements GroupConnection {
         }
     }
 
-    private void giveBack(Place place) {
-        place.last = place.last.thenRun(() -> {
-            List<Answer> all = place.unread;
-            place.unread = new ArrayList<>(0);
+    private void giveBack(RemoteMember remote) {
+        remote.last = remote.last.thenRun(() -> {
+            List<Answer> all = remote.unread;
+            remote.unread = new ArrayList<>(0);
             all.forEach(this::answer);
         });
     }
 
     /** @param stored empty if the broker has deleted the message */
-    private void read(Place place, Entry entry, Delivery.Queued source, Optional<Message> stored) {
+    private void read(RemoteMember remote, Entry entry, Delivery.Queued source, Optional<Message> stored) {
         if (stored.isEmpty()) {
-            answer(new Answer(place.number, null, entry));
+            answer(new Answer(remote.number, null, entry));
         } else {
             Claim group = new Claim(name.session(), entry.epoch());
             // the other gateway gives no expired messages
             long expiresAt = Expiry.whileConnected(stored.get(), System.currentTimeMillis());
-            place.member.take(
+            remote.member.take(
                     List.of(new GroupMessage(group, entry.packetId(), entry.qos(), source, stored.get(), expiresAt)));
         }
     }
@@ -254,9 +254,9 @@ final class DistantGroup implements GroupConnection {
 
     private void answer(GroupMember member, GroupMessage message, @Nullable Reason reason) {
         run(() -> {
-            Place place = places.get(member);
-            if (place != null) {
-                add(new Answer(place.number, reason, Entry.of(message, false))); // now: the member may leave next
+            RemoteMember remote = members.get(member);
+            if (remote != null) {
+                add(new Answer(remote.number, reason, Entry.of(message, false))); // now: the member may leave next
             }
         });
     }
@@ -282,20 +282,20 @@ final class DistantGroup implements GroupConnection {
     }
 
     private void setStopped(GroupMember member, boolean isStopped) {
-        Place place = places.get(member);
-        if (place != null) {
-            place.isStopped = isStopped;
+        RemoteMember remote = members.get(member);
+        if (remote != null) {
+            remote.isStopped = isStopped;
             membersChanged();
         }
     }
 
     @Override
-    public void leave(GroupMember member, boolean isDoubtful) {
+    public void leave(GroupMember member, boolean hasUnknownResult) {
         run(() -> {
-            Place place = places.remove(member);
-            if (place != null) {
+            RemoteMember remote = members.remove(member);
+            if (remote != null) {
                 sendAnswers();
-                ask(new GroupCall.Leave(name, place.number, isDoubtful), () -> {});
+                ask(new GroupCall.Leave(name, remote.number, hasUnknownResult), () -> {});
             }
         });
     }

@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.share;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the messages of one group to its members, and again to others if a member does not finish them. In an ordered group,
+ * a member that has unfinished messages of a key, such as a topic, also gets the next ones of this key. Event loop only.
+ */
+final class GroupDispatcher {
+
+    /** Most messages that wait for busy members while others get theirs. */
+    private static final int MAX_WAITING = 256;
+
+    private final Output output;
+    private final MemberChooser chooser;
+    private final LongSupplier clock;
+    private final List<MemberState> members = new ArrayList<>();
+    private final Map<Delivery.Queued, PendingMessage> unfinished = new HashMap<>();
+    private final TreeMap<Long, PendingMessage> waiting = new TreeMap<>();
+    /** The members that have unfinished messages of a key, in an ordered group. */
+    private final Map<String, Owner> owners = new HashMap<>();
+
+    private OrderBy order = OrderBy.NONE;
+    private boolean paused = true;
+    private long lastNumber;
+
+    /** What the dispatcher needs from the gateway. */
+    interface Output {
+        /** A member has finished a message. */
+        void finished(GroupMessage message);
+
+        /** A message has expired while it waited for a member. It is finished too. */
+        void expired();
+
+        /** To be answered by a call of {@link #sendToMembers} soon, once for any number of messages. */
+        void sendToMembersSoon();
+
+        /** Whether the group's session may deliver further messages. */
+        void setWritable(boolean writable);
+    }
+
+    private static final class Owner {
+        final MemberState holder;
+        int messages;
+
+        Owner(MemberState state) {
+            this.holder = state;
+        }
+    }
+
+    /** @param clock in nanoseconds */
+    GroupDispatcher(Output output, Distribution distribution, LongSupplier clock) {
+        this.output = output;
+        this.clock = clock;
+        this.chooser = new MemberChooser(distribution);
+    }
+
+    void keepOrder(OrderBy by) {
+        order = by;
+    }
+
+    void join(GroupMember member) {
+        members.add(new MemberState(member));
+        dispatchWaiting();
+    }
+
+    /** The group's session has received a message, perhaps again after it was resumed. */
+    void dispatch(GroupMessage message) {
+        PendingMessage known = unfinished.get(message.source());
+        if (known != null) {
+            GroupMessage before = known.message;
+            known.message = message; // a member still has it
+            if (before.packetId() != message.packetId()) { // in flight twice: sent again, and read again
+                output.finished(before);
+            }
+            return;
+        }
+        PendingMessage pending = new PendingMessage(++lastNumber, clock.getAsLong(), message);
+        unfinished.put(message.source(), pending);
+        waiting.put(pending.number, pending);
+        dispatchWaiting();
+    }
+
+    /** Gives nothing to members until {@link #resumed}. */
+    void pause() {
+        paused = true;
+        output.setWritable(false);
+    }
+
+    /** The group's session was resumed with these messages in flight. Others of QoS 2 belong to members' sessions now. */
+    void resumed(Set<Delivery.Source> inflight) {
+        for (PendingMessage pending : List.copyOf(unfinished.values())) {
+            if (pending.message.qos() == Qos.EXACTLY_ONCE && !inflight.contains(pending.message.source())) {
+                release(pending);
+                unfinished.remove(pending.message.source());
+            }
+        }
+        paused = false;
+        dispatchWaiting();
+    }
+
+    /** @param reason why the member returns the message; null if it is done */
+    void answered(GroupMember member, Delivery.Queued source, @Nullable Reason reason) {
+        if (reason == null) {
+            done(member, source);
+        } else {
+            returned(member, source, reason);
+        }
+    }
+
+    void done(GroupMember member, Delivery.Queued source) {
+        PendingMessage pending = unfinished.get(source);
+        MemberState state = stateOf(member);
+        if (state != null) {
+            state.silent = false;
+        }
+        if (pending != null) {
+            if (state != null) {
+                state.done(pending, clock.getAsLong());
+            }
+            finish(pending);
+        }
+        dispatchWaiting();
+    }
+
+    private void finish(PendingMessage pending) {
+        release(pending);
+        unfinished.remove(pending.message.source());
+        output.finished(pending.message);
+    }
+
+    /** The message has no member from now on, and does not wait for one. */
+    private void release(PendingMessage pending) {
+        waiting.remove(pending.number);
+        MemberState state = pending.holder;
+        if (state != null) {
+            pending.holder = null;
+            state.remove(pending);
+            Owner owner = pending.key == null ? null : owners.get(pending.key);
+            if (owner != null && --owner.messages == 0) {
+                owners.remove(pending.key);
+            }
+            pending.key = null;
+        }
+    }
+
+    void returned(GroupMember member, Delivery.Queued source, Reason reason) {
+        PendingMessage pending = unfinished.get(source);
+        MemberState state = stateOf(member);
+        if (pending == null || state == null || pending.holder != state) {
+            return;
+        }
+        release(pending);
+        if (reason == Reason.SILENT) {
+            state.silent = true;
+        } else if (reason == Reason.TOO_LARGE) {
+            pending.refusedBy.add(state);
+        }
+        if (pending.message.hasExpired()) {
+            finish(pending);
+        } else {
+            waiting.put(pending.number, pending);
+        }
+        dispatchWaiting();
+    }
+
+    void stop(GroupMember member) {
+        MemberState state = stateOf(member);
+        if (state != null) {
+            state.stopped = true;
+        }
+    }
+
+    void start(GroupMember member) {
+        MemberState state = stateOf(member);
+        if (state != null) {
+            state.stopped = false;
+            dispatchWaiting();
+        }
+    }
+
+    /**
+     * The connection of a member has ended.
+     *
+     * @param hasUnknownResult whether the member may have sent messages that it has not answered
+     */
+    void leave(GroupMember member, boolean hasUnknownResult) {
+        MemberState state = stateOf(member);
+        if (state == null) {
+            return;
+        }
+        members.remove(state);
+        chooser.left(state);
+        for (PendingMessage pending : List.copyOf(state.held)) {
+            if (hasUnknownResult && pending.message.qos() == Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
+                finish(pending);
+            } else {
+                release(pending);
+                waiting.put(pending.number, pending);
+            }
+        }
+        dispatchWaiting();
+    }
+
+    private @Nullable MemberState stateOf(GroupMember member) {
+        return members.stream().filter(state -> state.member == member).findFirst().orElse(null);
+    }
+
+    /** Gives waiting messages to members, in the order in which the group received them. */
+    private void dispatchWaiting() {
+        if (paused) {
+            return;
+        }
+        List<MemberState> open = members.stream().filter(state -> !state.stopped).toList();
+        finishRefused(open);
+        boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
+        Set<String> heldKeys = new HashSet<>(0);
+        Iterator<PendingMessage> all = waiting.values().iterator();
+        boolean isFree = open.stream().anyMatch(MemberState::hasRoom);
+        while (isFree && all.hasNext()) {
+            PendingMessage next = all.next();
+            if (next.message.hasExpired()) { // [MQTT5-3.3.2-5]
+                all.remove();
+                output.expired();
+                finish(next);
+                continue;
+            }
+            String key = order.isKept() ? order.keyOf(next.message.message()) : null;
+            MemberState state = key != null && heldKeys.contains(key) ? null : choose(next, key, open);
+            if (state != null) {
+                all.remove();
+                give(next, key, state);
+                isFree = open.stream().anyMatch(MemberState::hasRoom);
+            } else if (key != null) {
+                heldKeys.add(key); // later messages with the key must not overtake this one
+            } else if (!mayOvertake && next.refusedBy.isEmpty()) {
+                break;
+            }
+        }
+        // a message that a free member refused waits for another, and must not stop the group
+        boolean mayGoOn = mayOvertake || waiting.values().stream().noneMatch(pending -> pending.refusedBy.isEmpty());
+        output.setWritable(isFree && waiting.size() < (mayGoOn ? MAX_WAITING : 1));
+    }
+
+    /** Ends the delivery of messages that no member accepts. */
+    private void finishRefused(List<MemberState> open) {
+        if (!open.isEmpty()) {
+            waiting.values().stream()
+                    .filter(pending -> !pending.refusedBy.isEmpty() && pending.refusedBy.containsAll(open))
+                    .toList()
+                    .forEach(this::finish);
+        }
+    }
+
+    /** @param key what the order is kept for; null if the group keeps none */
+    private @Nullable MemberState choose(PendingMessage pending, @Nullable String key, List<MemberState> open) {
+        Owner owner = key == null ? null : owners.get(key);
+        if (owner != null) {
+            return owner.holder.hasRoom() && !pending.refusedBy.contains(owner.holder) ? owner.holder : null;
+        }
+        MemberState same = chooser.sameAgain();
+        if (same != null && !pending.refusedBy.contains(same)) {
+            return same;
+        }
+        List<MemberState> possible = pending.refusedBy.isEmpty()
+                ? open
+                : open.stream().filter(state -> !pending.refusedBy.contains(state)).toList();
+        return possible.isEmpty() ? null : chooser.choose(possible, pending.message.message());
+    }
+
+    private void give(PendingMessage pending, @Nullable String key, MemberState state) {
+        pending.holder = state;
+        pending.givenNanos = clock.getAsLong();
+        chooser.given(state);
+        state.add(pending);
+        pending.key = key;
+        if (key != null) {
+            owners.computeIfAbsent(key, first -> new Owner(state)).messages++;
+        }
+        output.sendToMembersSoon();
+    }
+
+    void sendToMembers() {
+        for (MemberState state : List.copyOf(members)) {
+            List<GroupMessage> messages = state.takeUnsent();
+            if (!messages.isEmpty()) {
+                state.member.take(messages);
+            }
+        }
+    }
+
+    /** Whether a member has a message that it has not finished. */
+    boolean waitsForMembers() {
+        return unfinished.size() > waiting.size();
+    }
+
+    int members() {
+        return members.size();
+    }
+
+    /** How many messages are not finished. */
+    int unfinished() {
+        return unfinished.size();
+    }
+
+    /** Age of the oldest message that a member has not finished, in nanoseconds; 0 if there is none. */
+    long oldestNanos() {
+        long now = clock.getAsLong();
+        return unfinished.values().stream()
+                .mapToLong(pending -> now - pending.sinceNanos)
+                .max()
+                .orElse(0);
+    }
+}
