@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
-import static org.apache.rocketmq.mqtt.meta.command.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.I64;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.NUMBER;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.SMALL;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.TEXT;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.absent;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.implied;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.map;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.record;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Union;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.NUMBER;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.SMALL;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.absent;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.implied;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.map;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.record;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -302,3 +304,4 @@ public final class MetaCodec {
         return copy;
     }
 }
+

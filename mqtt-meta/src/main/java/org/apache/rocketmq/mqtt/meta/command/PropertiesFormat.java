@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import org.apache.rocketmq.mqtt.common.internal.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -15,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
  */
 final class PropertiesFormat {
 
-    static final Codec<PublishProperties> CODEC = new Codec<>(PropertiesFormat::write, PropertiesFormat::read, null);
+    static final Codec<PublishProperties> CODEC = Codec.of(PropertiesFormat::write, PropertiesFormat::read);
 
     private static final Codec<String> CONTENT_TYPE = Codec.TEXT.optional();
     private static final Codec<TopicName> RESPONSE_TOPIC =

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.nio.ByteBuffer;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.mqtt.meta.command.ByteReader;
-import org.apache.rocketmq.mqtt.meta.command.ByteWriter;
+import org.apache.rocketmq.mqtt.common.internal.ByteReader;
+import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */
 final class StateHeader {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import static org.apache.rocketmq.mqtt.meta.command.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.I64;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.NUMBER;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.TEXT;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.absent;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.record;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.NUMBER;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.absent;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.record;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
-import org.apache.rocketmq.mqtt.meta.command.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
-import static org.apache.rocketmq.mqtt.meta.command.Codec.FLAG;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.I64;
-import static org.apache.rocketmq.mqtt.meta.command.Codec.TEXT;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
+import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
@@ -49,3 +50,4 @@ final class PropertiesFormatTest {
         assertThat(MetaCodec.PROPERTIES.decode(FORMER.encode(former))).isEqualTo(without);
     }
 }
+

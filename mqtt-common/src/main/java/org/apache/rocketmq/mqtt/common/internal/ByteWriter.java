@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.meta.command;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public final class ByteWriter {
     }
 
     /** Extends the number that was just written by a zero byte, which does not change its value. */
-    void padNumber() {
+    public void padNumber() {
         bytes[size - 1] |= (byte) 0x80;
         u8(0);
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.meta.command;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
@@ -67,11 +67,16 @@ public final class Codec<T> {
         this.check = check;
     }
 
-    void write(ByteWriter out, @Nullable T value) {
+    /** A format that the other methods cannot describe. */
+    public static <T> Codec<T> of(BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader) {
+        return new Codec<>(writer, reader);
+    }
+
+    public void write(ByteWriter out, @Nullable T value) {
         writer.accept(out, value);
     }
 
-    T read(ByteReader in) {
+    public T read(ByteReader in) {
         return reader.apply(in);
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.meta.command;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.ArrayList;
 import java.util.HashMap;

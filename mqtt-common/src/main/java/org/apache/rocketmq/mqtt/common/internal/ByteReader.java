@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.meta.command;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +45,7 @@ public final class ByteReader {
     }
 
     /** Whether the next number was written with {@link ByteWriter#padNumber}. Does not consume it. */
-    boolean isNumberPadded() {
+    public boolean isNumberPadded() {
         int last = bytes.position();
         while (last < bytes.limit() && bytes.get(last) < 0) {
             last++;
@@ -89,7 +89,7 @@ public final class ByteReader {
     }
 
     /** Reads a length or count. Each counted item takes at least one byte, which limits the memory. */
-    int count() {
+    public int count() {
         int count = small();
         if (count < 0) {
             throw new IllegalArgumentException("count: " + count + " (expected: >= 0)");
