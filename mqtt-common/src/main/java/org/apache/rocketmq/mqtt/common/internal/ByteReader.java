@@ -27,6 +27,11 @@ public final class ByteReader {
         return value == 1;
     }
 
+    public int i32() {
+        requireBytes(Integer.BYTES);
+        return bytes.getInt();
+    }
+
     public long i64() {
         requireBytes(Long.BYTES);
         return bytes.getLong();
@@ -76,7 +81,11 @@ public final class ByteReader {
     }
 
     public byte[] block() {
-        byte[] block = new byte[count()];
+        return raw(small());
+    }
+
+    byte[] raw(int length) {
+        byte[] block = new byte[checkCount(length)];
         bytes.get(block);
         return block;
     }
@@ -90,7 +99,10 @@ public final class ByteReader {
 
     /** Reads a length or count. Each counted item takes at least one byte, which limits the memory. */
     public int count() {
-        int count = small();
+        return checkCount(small());
+    }
+
+    int checkCount(int count) {
         if (count < 0) {
             throw new IllegalArgumentException("count: " + count + " (expected: >= 0)");
         }

@@ -20,6 +20,11 @@ public final class ByteWriter {
         return u8(value ? 1 : 0);
     }
 
+    /** Writes four bytes. */
+    public ByteWriter i32(int value) {
+        return u8(value >>> 24).u8(value >>> 16).u8(value >>> 8).u8(value);
+    }
+
     /** Writes eight bytes. */
     public ByteWriter i64(long value) {
         for (int shift = 56; shift >= 0; shift -= 8) {

@@ -31,6 +31,13 @@ public final class Codec<T> {
     /** A number in one byte. */
     public static final Codec<Integer> U8 = new Codec<>(ByteWriter::u8, ByteReader::u8);
 
+    /** A number in two bytes, without a sign. */
+    public static final Codec<Integer> U16 =
+            new Codec<>((out, value) -> out.u8(value >>> 8).u8(value), in -> in.u8() << 8 | in.u8());
+
+    /** A number in four bytes. */
+    public static final Codec<Integer> I32 = new Codec<>(ByteWriter::i32, ByteReader::i32);
+
     /** A number in eight bytes. */
     public static final Codec<Long> I64 = new Codec<>(ByteWriter::i64, ByteReader::i64);
 
@@ -94,8 +101,7 @@ public final class Codec<T> {
         return true;
     }
 
-    private List<T> readAll(ByteReader in) {
-        int count = in.count();
+    private List<T> readAll(ByteReader in, int count) {
         List<T> all = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             all.add(read(in));
@@ -169,13 +175,41 @@ public final class Codec<T> {
     }
 
     public Codec<List<T>> list() {
+        return list(SMALL);
+    }
+
+    /** @param count the format of the number of values */
+    public Codec<List<T>> list(Codec<Integer> count) {
         return new Codec<>(
                 (out, all) -> {
-                    out.number(all.size());
+                    count.write(out, all.size());
                     all.forEach(each -> write(out, each));
                 },
-                this::readAll,
+                in -> readAll(in, in.checkCount(count.read(in))),
                 ifChecked(this::fitsAll));
+    }
+
+    /** One of a few values, as its index in one byte. */
+    public static <T> Codec<T> numbered(String name, List<T> values) {
+        return U8.as(
+                index -> {
+                    if (index >= values.size()) {
+                        throw new IllegalArgumentException(
+                                name + ": " + index + " (expected: 0.." + (values.size() - 1) + ")");
+                    }
+                    return values.get(index);
+                },
+                values::indexOf);
+    }
+
+    /** Bytes after their length, which has the given format. */
+    public static Codec<byte[]> block(Codec<Integer> length) {
+        return new Codec<>(
+                (out, bytes) -> {
+                    length.write(out, bytes.length);
+                    out.raw(bytes);
+                },
+                in -> in.raw(length.read(in)));
     }
 
     /** Maps, written in the order of their keys. All formats of a key contain all of it. */

@@ -277,3 +277,4 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         merge.remove(this);
     }
 }
+

@@ -31,21 +31,6 @@ public interface SharedGroup {
         /** The client does not acknowledge. It gets nothing more until it does. */
         SILENT,
         /** The member was not sent the message. */
-        UNSENT;
-
-        private static final List<Reason> BY_NUMBER = List.of(TOO_LARGE, SILENT, UNSENT);
-
-        /** The number in requests between gateways. */
-        public int number() {
-            return BY_NUMBER.indexOf(this);
-        }
-
-        public static Reason of(int number) {
-            if (number < 0 || number >= BY_NUMBER.size()) {
-                throw new IllegalArgumentException(
-                        "reason: " + number + " (expected: 0.." + (BY_NUMBER.size() - 1) + ")");
-            }
-            return BY_NUMBER.get(number);
-        }
+        UNSENT
     }
 }

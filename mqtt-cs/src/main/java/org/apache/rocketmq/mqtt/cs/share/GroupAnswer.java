@@ -13,18 +13,4 @@ enum GroupAnswer {
     WAIT;
 
     static final long WAIT_MILLIS = 50;
-
-    private static final List<GroupAnswer> BY_NUMBER = List.of(NO, YES, WAIT);
-
-    Payload encode() {
-        return Payload.of(new byte[] {(byte) BY_NUMBER.indexOf(this)});
-    }
-
-    /** @throws IllegalArgumentException if the answer is invalid */
-    static GroupAnswer decode(Payload answer) {
-        if (answer.size() != 1 || answer.bytes()[0] < 0 || answer.bytes()[0] >= BY_NUMBER.size()) {
-            throw new IllegalArgumentException("answer of " + answer.size() + " bytes (expected: one byte, 0..2)");
-        }
-        return BY_NUMBER.get(answer.bytes()[0]);
-    }
 }

@@ -84,8 +84,7 @@ final class GroupPeers {
 
     /** Sends a request to another gateway. */
     CompletionStage<GroupAnswer> ask(String node, GroupCall call) {
-        return PortCall.invoke(() -> peers.ask(node, Service.GROUPS, call.encode()))
-                .thenApply(GroupAnswer::decode);
+        return PortCall.invoke(() -> GroupProtocol.SERVICE.ask(peers, node, call));
     }
 
     String self() {

@@ -386,7 +386,7 @@ final class GroupSession implements Outlet, SessionOwner {
             if (routed) {
                 loop.ports().routes().remove(name.filter());
             }
-            ownership.end(unwritten, reason, true, expirySeconds);
+            ownership.end(unwritten, reason, expirySeconds);
         }
     }
 }

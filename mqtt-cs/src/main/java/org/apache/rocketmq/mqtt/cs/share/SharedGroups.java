@@ -38,7 +38,7 @@ public final class SharedGroups {
                         .mapToLong(GroupStatus::oldestMillis)
                         .max()
                         .orElse(0));
-        peers.serve(Service.GROUPS, (node, request) -> answer(node, GroupCall.decode(request)));
+        GroupProtocol.SERVICE.serve(peers, this::answer);
     }
 
     /**
@@ -96,10 +96,8 @@ public final class SharedGroups {
                 .toList();
     }
 
-    private CompletionStage<Payload> answer(String node, GroupCall call) {
+    private CompletionStage<GroupAnswer> answer(String node, GroupCall call) {
         Entry entry = groups.get(call.group());
-        CompletionStage<GroupAnswer> answer =
-                entry == null ? CompletableFuture.completedStage(GroupAnswer.NO) : entry.group.answer(node, call);
-        return answer.thenApply(GroupAnswer::encode);
+        return               entry == null ? CompletableFuture.completedStage(GroupAnswer.NO) : entry.group.answer(node, call);
     }
 }

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import java.util.HexFormat;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,6 +41,9 @@ final class GroupCallTest {
             Payload.ofUtf8("request 7"),
             List.of(new UserProperty("a", "1"), new UserProperty("a", "")));
 
+    private static final Codec<GroupCall> CALL = GroupProtocol.SERVICE.request();
+    private static final Codec<GroupAnswer> ANSWER = GroupProtocol.SERVICE.answer();
+
     static Stream<GroupCall> calls() {
         return Stream.of(
                 new GroupCall.Members(GROUP, -3, List.of()),
@@ -68,28 +76,43 @@ final class GroupCallTest {
     @ParameterizedTest
     @MethodSource("calls")
     void decodesWhatItEncodes(GroupCall call) {
-        assertThat(GroupCall.decode(call.encode())).usingRecursiveComparison().isEqualTo(call);
+        assertThat(CALL.decode(CALL.encode(call))).usingRecursiveComparison().isEqualTo(call);
     }
 
     @ParameterizedTest
     @MethodSource("calls")
     void refusesMissingAndAdditionalBytes(GroupCall call) {
-        byte[] whole = call.encode().bytes();
+        byte[] whole = CALL.encode(call);
         for (int length = 0; length < whole.length; length++) {
-            Payload part = Payload.of(Arrays.copyOf(whole, length));
-            assertThatThrownBy(() -> GroupCall.decode(part))
+            byte[] part = Arrays.copyOf(whole, length);
+            assertThatThrownBy(() -> CALL.decode(part))
                     .as("%d of %d bytes", length, whole.length)
                     .isInstanceOf(IllegalArgumentException.class);
         }
-        Payload more = Payload.of(Arrays.copyOf(whole, whole.length + 1));
-        assertThatThrownBy(() -> GroupCall.decode(more)).hasMessage("1 bytes after the request (expected: none)");
+        byte[] more = Arrays.copyOf(whole, whole.length + 1);
+        assertThatThrownBy(() -> CALL.decode(more)).hasMessage("1 bytes too many");
+    }
+
+    /** The file has one line for each of the {@link #calls}, as release d44a9946 wrote them. */
+    @Test
+    void hasTheBytesOfEarlierReleases() throws IOException {
+        try (InputStream in = GroupCallTest.class.getResourceAsStream("group-calls.hex")) {
+            assertThat(calls().map(CALL::encode).map(HexFormat.of()::formatHex))
+                    .containsExactlyElementsOf(new String(in.readAllBytes(), StandardCharsets.US_ASCII)
+                            .lines()
+                            .toList());
+        }
+        assertThat(Stream.of(GroupAnswer.NO, GroupAnswer.YES, GroupAnswer.WAIT)
+                        .map(ANSWER::encode)
+                        .map(HexFormat.of()::formatHex))
+                .containsExactly("00", "01", "02");
     }
 
     @Test
     void refusesAnUnknownAnswer() {
-        assertThat(Stream.of(GroupAnswer.values()).map(each -> GroupAnswer.decode(each.encode())))
+        assertThat(Stream.of(GroupAnswer.values()).map(each -> ANSWER.decode(ANSWER.encode(each))))
                 .containsExactly(GroupAnswer.values());
-        assertThatThrownBy(() -> GroupAnswer.decode(Payload.of(new byte[] {3})))
+        assertThatThrownBy(() -> ANSWER.decode(new byte[] {3}))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

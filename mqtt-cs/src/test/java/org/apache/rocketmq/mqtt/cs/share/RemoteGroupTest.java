@@ -110,7 +110,7 @@ final class RemoteGroupTest {
         @Override
         public CompletionStage<Payload> ask(String node, Service service, Payload request) {
             if (service == Service.GROUPS) {
-                calls.add(GroupCall.decode(request));
+                calls.add(GroupProtocol.SERVICE.request().decode(request.bytes()));
             }
             return peers.ask(node, service, request);
         }

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.List;
+import java.nio.charset.StandardCharsets;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+
+/** The formats of values in requests between gateways. Lengths and counts have four bytes there. */
+public final class PeerCodecs {
+
+    private static final Codec<byte[]> BYTES = Codec.block(Codec.I32);
+    private static final Codec<Payload> PAYLOAD = BYTES.as(Payload::of, Payload::bytes);
+
+    public static final Codec<String> TEXT = BYTES.as(
+            bytes -> new String(bytes, StandardCharsets.UTF_8), text -> text.getBytes(StandardCharsets.UTF_8));
+
+    public static final Codec<Qos> QOS = Codec.U8.as(Qos::of, Qos::level);
+    public static final Codec<TopicFilter> FILTER = TEXT.as(TopicFilter::new, TopicFilter::value);
+
+    private static final Codec<TopicName> TOPIC = TEXT.as(TopicName::new, TopicName::value);
+
+    /** The properties after their first byte, which also holds the last component. */
+    private static final Codec<PublishProperties> PRESENT = properties(false);
+
+    private static final Codec<PublishProperties> PRESENT_WITH_FORMAT_0 = properties(true);
+
+    private static final int NO_PROPERTIES = 0;
+    private static final int PROPERTIES = 1;
+
+    /** Gateways of earlier builds read this as {@link #PROPERTIES}. */
+    private static final int PROPERTIES_WITH_FORMAT_0 = 2;
+
+    /** A message without its revision. */
+    public static final Codec<Message> MESSAGE = Codec.record(
+            Message.class,
+            TOPIC,
+            PAYLOAD,
+            QOS,
+            Codec.FLAG,
+            TEXT.as(ClientId::new, ClientId::value).optional(),
+            Codec.implied(0L),
+            Codec.of(PeerCodecs::writeProperties, PeerCodecs::readProperties));
+
+    private PeerCodecs() {}
+
+    public static <T> Codec<List<T>> listOf(Codec<T> values) {
+        return values.list(Codec.I32);
+    }
+
+    private static Codec<PublishProperties> properties(boolean hasFormat0) {
+        return Codec.record(
+                PublishProperties.class,
+                Codec.FLAG,
+                Codec.I64,
+                TEXT.optional(),
+                TOPIC.optional(),
+                PAYLOAD.optional(),
+                listOf(Codec.record(UserProperty.class, TEXT, TEXT)),
+                Codec.implied(hasFormat0));
+    }
+
+    private static void writeProperties(ByteWriter out, PublishProperties properties) {
+        if (properties.equals(PublishProperties.NONE)) {
+            out.u8(NO_PROPERTIES);
+        } else {
+            boolean hasFormat0 = properties.hasPayloadFormat() && !properties.isText();
+            PRESENT.write(out.u8(hasFormat0 ? PROPERTIES_WITH_FORMAT_0 : PROPERTIES), properties);
+        }
+    }
+
+    private static PublishProperties readProperties(ByteReader in) {
+        return switch (in.u8()) {
+            case NO_PROPERTIES -> PublishProperties.NONE;
+            case PROPERTIES_WITH_FORMAT_0 -> PRESENT_WITH_FORMAT_0.read(in);
+            default -> PRESENT.read(in);
+        };
+    }
+}
