@@ -92,6 +92,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor = new Cursor(context, queue, subscription.from.at(broker), sentAhead, this);
         }
         cursor.use(queue);
+        if (!subscription.isOrdered) {
+            copies().add(queue.window());
+            skipUnwantedCopies();
+        }
         onReady();
     }
 
@@ -246,9 +250,22 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 subscription.hasOtherReaders()));
     }
 
+    /** Does not wait for their turn: the next connection would not know that the client has acknowledged them. */
+    private void skipUnwantedCopies() {
+        List<Long> unwanted = copies().removeUnwanted(Math.max(sentUpTo(), subscription.from.at(broker)));
+        if (!unwanted.isEmpty()) {
+            context.meters.acknowledgedCopies.add(unwanted.size());
+            unwanted.forEach(this::sentAlready);
+            context.writer.progressed(this);
+            StoredMessage unused = peek(); // moves the position behind those that are next
+            onReady();
+        }
+    }
+
     private RetriedCopies copies() {
         if (copies == null) {
             copies = new RetriedCopies(context, window.retries(), this::onReady);
+            window.retries().onLateAck(this::skipUnwantedCopies);
         }
         return copies;
     }
@@ -272,7 +289,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor.close();
         }
         if (copies != null) {
-            copies.close();
+            copies.cancelDelay();
         }
         merge.remove(this);
     }

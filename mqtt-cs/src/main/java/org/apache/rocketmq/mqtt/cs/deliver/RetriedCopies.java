@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import java.util.TreeMap;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -12,9 +16,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetriedCopies {
 
+    /** Further copies are only compared when it is their turn. */
+    private static final int MAX_KNOWN = SentAhead.MOST;
+
     private final DeliveryContext context;
     private final RetryQueue retries;
     private final Runnable onDue;
+
+    /** The copies that wait, by log position. The queue may have dropped them from memory when they are acknowledged. */
+    private final TreeMap<Long, Fingerprint> known = new TreeMap<>();
+
+    private long knownUpTo;
     private long delayedOffset = -1;
     private long checkedOffset = -1;
     private @Nullable Future<?> delay;
@@ -26,10 +38,39 @@ final class RetriedCopies {
         this.onDue = onDue;
     }
 
+    /** Remembers the new copies in the queue. */
+    void add(MessageWindow window) {
+        for (long offset = window.firstFrom(knownUpTo); offset < window.end() && known.size() < MAX_KNOWN; offset++) {
+            StoredMessage copy = window.get(offset);
+            knownUpTo = copy.commitLogOffset() + 1;
+            if (copy.isDeliverable()) {
+                known.put(copy.commitLogOffset(), Fingerprint.of(copy.message()));
+            }
+        }
+    }
+
+    /**
+     * Removes the copies whose messages the client has acknowledged, and returns their log positions.
+     *
+     * @param from the log position behind the copies that were delivered
+     */
+    List<Long> removeUnwanted(long from) {
+        known.headMap(from).clear();
+        List<Long> unwanted = new ArrayList<>(0);
+        known.forEach((position, copy) -> {
+            if (retries.isUnwanted(copy) && retries.remove(copy)) {
+                unwanted.add(position);
+            }
+        });
+        unwanted.forEach(known::remove);
+        return unwanted;
+    }
+
     /** @param isOld whether the copy is from before the client connected again: then it has no delay of its own */
     boolean mustWait(StoredMessage copy, boolean isOld) {
         if (delayedOffset != copy.offset()) {
             delayedOffset = copy.offset();
+            cancelDelay(); // that of a copy which was skipped
             waitFor(isOld ? Duration.ZERO : retries.retryDelay(copy));
         }
         if (delay == null) {
@@ -54,9 +95,10 @@ final class RetriedCopies {
         return !isChecked && retries.isAcknowledged(copy);
     }
 
-    void close() {
+    void cancelDelay() {
         if (delay != null) {
             delay.cancel(false);
+            delay = null;
         }
     }
 }

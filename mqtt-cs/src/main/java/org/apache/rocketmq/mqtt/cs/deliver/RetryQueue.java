@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -42,6 +44,9 @@ final class RetryQueue {
 
     /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
     private @Nullable Long lateAckNanos;
+
+    /** One for each broker with copies. */
+    private final List<Runnable> lateAckListeners = new ArrayList<>(0);
 
 
     /**
@@ -135,7 +140,18 @@ final class RetryQueue {
         lateAckNanos = context.loop.executor.ticker().nanoTime();
         if (copies.containsKey(fingerprint)) {
             acknowledged.add(fingerprint);
+            lateAckListeners.forEach(Runnable::run);
         }
+    }
+
+    /** The listener is called when a copy has become {@linkplain #isUnwanted unwanted}. */
+    void onLateAck(Runnable listener) {
+        lateAckListeners.add(listener);
+    }
+
+    /** Like {@link #isAcknowledged}, but without an effect. */
+    boolean isUnwanted(Fingerprint copy) {
+        return acknowledged.contains(copy);
     }
 
     /**
@@ -146,7 +162,11 @@ final class RetryQueue {
         if (copies.isEmpty()) {
             return false; // the copy is from an earlier connection
         }
-        Fingerprint fingerprint = Fingerprint.of(copy.message());
+        return remove(Fingerprint.of(copy.message()));
+    }
+
+    /** Forgets one copy. Returns whether the client has acknowledged its message. */
+    boolean remove(Fingerprint fingerprint) {
         boolean isLast = copies.computeIfPresent(fingerprint, (key, count) -> count == 1 ? null : count - 1) == null;
         boolean isAcknowledged = acknowledged.contains(fingerprint);
         if (isLast || isAcknowledged) {

@@ -138,12 +138,12 @@ final class Session {
         publishes.resume(state.received());
         delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
         subscriptions.resume(state, now, absence);
-        delivery.skipSent(state);
-        delivery.resume(state.inflight()); // with the options of the subscriptions
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
             delivery.resumeRetries(retries, absence);
         }
+        delivery.skipSent(state);
+        delivery.resume(state.inflight()); // with the options of the subscriptions
     }
 
     private void accept(boolean sessionPresent, PacketProperties answer) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
@@ -207,6 +210,25 @@ final class AckTimeoutsTest {
         fakes.reads.open();
         intervals(1);
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, m2", "2, m1"})
+    void theNextConnectionGetsNoCopyOfAMessageAcknowledgedLate(int packetId, String unacknowledged) {
+        TestClient client = gateway.open();
+        client.send(connect("MQTT", 4, 0, 0, text("c")));
+        client.received();
+        client.subscribe("a", 1);
+        gateway.store("a", "m1", 1);
+        gateway.store("a", "m2", 1);
+        intervals(2);
+        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
+        fakes.store.queue(fakes.store.retryQueueOf(new ClientId("c"))).forgetRead();
+        client.send(pubAck(packetId));
+        client.drop();
+        TestClient again = gateway.open();
+        again.send(connect("MQTT", 4, 0, 0, text("c")));
+        assertThat(again.received()).containsExactly("CONNACK 0 present", "PUBLISH q1 id=1 a " + unacknowledged);
     }
 
     @Test
