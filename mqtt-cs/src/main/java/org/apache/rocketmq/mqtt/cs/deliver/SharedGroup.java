@@ -28,7 +28,7 @@ public interface SharedGroup {
     enum Reason {
         /** The message is larger than the client accepts. Other members may accept it. */
         TOO_LARGE,
-        /** The client does not acknowledge. It gets nothing more until it does. */
+        /** The client does not acknowledge. Unless it has only skipped this message, it gets nothing more until it does. */
         SILENT,
         /** The member was not sent the message. */
         UNSENT

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -165,12 +166,17 @@ final class GroupDispatcher {
         if (pending == null || state == null || pending.holder != state) {
             return;
         }
-        release(pending);
-        if (reason == Reason.SILENT) {
+        if (reason == Reason.SILENT && state.hasSkipped(pending)) { // the client works on, so it gets further messages
+            pending.skippedBy.add(state);
+            if (members.stream().noneMatch(pending::isNewTo)) {
+                return; // a second copy would take more of its window; the member reports the time-out again
+            }
+        } else if (reason == Reason.SILENT) {
             state.silent = true;
         } else if (reason == Reason.TOO_LARGE) {
             pending.refusedBy.add(state);
         }
+        release(pending);
         if (pending.message.hasExpired()) {
             finish(pending);
         } else {
@@ -248,12 +254,12 @@ final class GroupDispatcher {
                 isFree = open.stream().anyMatch(MemberState::hasRoom);
             } else if (key != null) {
                 heldKeys.add(key); // later messages with the key must not overtake this one
-            } else if (!mayOvertake && next.refusedBy.isEmpty()) {
+            } else if (!mayOvertake && !next.avoidsMembers()) {
                 break;
             }
         }
         // a message that a free member refused waits for another, and must not stop the group
-        boolean mayGoOn = mayOvertake || waiting.values().stream().noneMatch(pending -> pending.refusedBy.isEmpty());
+        boolean mayGoOn = mayOvertake || waiting.values().stream().allMatch(PendingMessage::avoidsMembers);
         output.setWritable(isFree && waiting.size() < (mayGoOn ? MAX_WAITING : 1));
     }
 
@@ -269,18 +275,25 @@ final class GroupDispatcher {
 
     /** @param key what the order is kept for; null if the group keeps none */
     private @Nullable MemberState choose(PendingMessage pending, @Nullable String key, List<MemberState> open) {
+        List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending, open) : open;
+        Predicate<MemberState> isPossible = state -> !pending.avoidsMembers() || possible.contains(state);
         Owner owner = key == null ? null : owners.get(key);
         if (owner != null) {
-            return owner.holder.hasRoom() && !pending.refusedBy.contains(owner.holder) ? owner.holder : null;
+            return owner.holder.hasRoom() && isPossible.test(owner.holder) ? owner.holder : null;
         }
         MemberState same = chooser.sameAgain();
-        if (same != null && !pending.refusedBy.contains(same)) {
+        if (same != null && isPossible.test(same)) {
             return same;
         }
-        List<MemberState> possible = pending.refusedBy.isEmpty()
-                ? open
-                : open.stream().filter(state -> !pending.refusedBy.contains(state)).toList();
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.message());
+    }
+
+    private static List<MemberState> possibleMembers(PendingMessage pending, List<MemberState> open) {
+        boolean hasChoice = open.stream().anyMatch(pending::isNewTo);
+        return open.stream()
+                .filter(state -> !pending.refusedBy.contains(state))
+                .filter(state -> !hasChoice || !pending.skippedBy.contains(state))
+                .toList();
     }
 
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {

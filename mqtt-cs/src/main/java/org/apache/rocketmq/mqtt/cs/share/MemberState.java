@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,10 @@ final class MemberState {
 
     private long bytes;
     private long givenNumber;
+    private long lastTurn;
+    /** The highest turn of a message that the client has acknowledged. */
+    private long acknowledgedTurn;
+
     private List<GroupMessage> unsent = new ArrayList<>();
 
     /** Messages that a quick member gets together: fewer, larger packets cost less than many small ones. */
@@ -68,11 +73,20 @@ final class MemberState {
     void done(PendingMessage pending, long nowNanos) {
         if (remove(pending)) {
             isQuick = nowNanos - pending.givenNanos < QUICK_NANOS;
+            if (pending.message.qos().min(member.qos()) == Qos.AT_LEAST_ONCE) { // others are done without the client
+                acknowledgedTurn = Math.max(acknowledgedTurn, pending.turn);
+            }
         }
+    }
+
+    /** Whether the client has acknowledged a message that it got after this one. */
+    boolean hasSkipped(PendingMessage pending) {
+        return pending.turn < acknowledgedTurn;
     }
 
     void add(PendingMessage pending) {
         held.add(pending);
+        pending.turn = ++lastTurn;
         givenNumber = pending.number;
         bytes += pending.message.message().weight();
         unsent.add(pending.message);

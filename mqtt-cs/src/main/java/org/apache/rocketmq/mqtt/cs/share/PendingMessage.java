@@ -20,6 +20,9 @@ final class PendingMessage {
     @Nullable
     MemberState holder;
 
+    /** Counts the messages of its member, in the order in which the member got them. */
+    long turn;
+
     /** When the member got the message. */
     long givenNanos;
 
@@ -30,9 +33,22 @@ final class PendingMessage {
     /** Members that do not accept the message because of its size. */
     final Set<MemberState> refusedBy = new HashSet<>(0);
 
+    /** Members that have acknowledged later messages, and not this one. Others are preferred. */
+    final Set<MemberState> skippedBy = new HashSet<>(0);
+
     PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
         this.message = message;
+    }
+
+    /** Whether the message may have to wait although a member is free. */
+    boolean avoidsMembers() {
+        return !refusedBy.isEmpty() || !skippedBy.isEmpty();
+    }
+
+    /** Whether a member that answers could get the message for the first time. */
+    boolean isNewTo(MemberState state) {
+        return !state.silent && !state.stopped && !refusedBy.contains(state) && !skippedBy.contains(state);
     }
 }

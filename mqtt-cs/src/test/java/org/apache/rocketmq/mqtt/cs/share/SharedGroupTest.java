@@ -256,6 +256,27 @@ final class SharedGroupTest {
     }
 
     @Test
+    void aMemberThatSkipsOneMessageGetsFurtherOnesAndLosesThatOneToAnother() {
+        one.subscribe(SHARED, 1);
+        store(2, 1);
+        assertThat(one.payloads()).isEqualTo(messages(0, 2));
+        acknowledge(one, 2, 2);
+        gateway.pass(Duration.ofMinutes(1));
+        gateway.pass(Duration.ofMinutes(1));
+        gateway.store("a/x", "next", 1);
+        assertThat(one.payloads()).containsExactly("next");
+        acknowledge(one, 3, 3);
+
+        two.subscribe(SHARED, 1);
+        gateway.pass(Duration.ofMinutes(1));
+        gateway.pass(Duration.ofMinutes(1));
+        assertThat(two.payloads()).containsExactly("m0");
+        assertThat(one.payloads()).isEmpty();
+        gateway.store("a/x", "last", 1);
+        assertThat(one.payloads()).containsExactly("last");
+    }
+
+    @Test
     void messagesBehindAnotherSubscriptionGoToAnotherMember() {
         TestClient busy = connected(gateway, Bytes5.connect("busy", receiveMaximum(1)));
         PacketText5.subscribe(busy, SHARED, 1);
