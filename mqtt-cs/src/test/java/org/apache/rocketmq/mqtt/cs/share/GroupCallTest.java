@@ -93,7 +93,7 @@ final class GroupCallTest {
         assertThatThrownBy(() -> CALL.decode(more)).hasMessage("1 bytes too many");
     }
 
-    /** The file has one line for each of the {@link #calls}, as release d44a9946 wrote them. */
+    /** One line for each of the {@link #calls}, as release d44a9946 wrote them. It only reads the last one. */
     @Test
     void hasTheBytesOfEarlierReleases() throws IOException {
         try (InputStream in = GroupCallTest.class.getResourceAsStream("group-calls.hex")) {
