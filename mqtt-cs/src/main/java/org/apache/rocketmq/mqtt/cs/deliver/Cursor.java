@@ -295,7 +295,7 @@ final class Cursor {
      * session stops for each request, and its window often has room for only one message.
      */
     void fetch(int maxCount, long maxBytes) {
-        int wanted = loop.slices.hasRoomFor((long) MAX_PER_FETCH * lastMessageSize) ? MAX_PER_FETCH : maxCount;
+        int wanted = context.loop.slices.hasRoomFor((long) MAX_PER_FETCH * lastMessageSize) ? MAX_PER_FETCH : maxCount;
         int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, wanted), maxBytes / lastMessageSize));
         request(() -> queue.fetch(offset, count), this::fetched, State.LOCATED);
     }
