@@ -28,7 +28,7 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
-import org.apache.rocketmq.mqtt.cs.share.GroupStatus;
+import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 
 /**
  * A gateway with embedded channels instead of sockets and all ports in memory. The test runs its event loop and clock.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.share.GroupServices;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.share.GroupClaim.End;
-import org.apache.rocketmq.mqtt.cs.share.GroupClaim;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;

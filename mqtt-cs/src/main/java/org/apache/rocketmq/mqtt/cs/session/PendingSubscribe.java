@@ -9,7 +9,7 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
-import org.apache.rocketmq.mqtt.cs.share.OrderBy;
+import org.apache.rocketmq.mqtt.cs.group.OrderBy;
 import org.jspecify.annotations.Nullable;
 
 /** A SUBSCRIBE that is not answered yet, owned by its {@link SubscribeFlow}. */

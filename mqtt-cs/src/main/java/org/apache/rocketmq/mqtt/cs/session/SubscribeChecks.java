@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
-import org.apache.rocketmq.mqtt.cs.share.OrderBy;
+import org.apache.rocketmq.mqtt.cs.group.OrderBy;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -35,9 +35,9 @@ import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
-import org.apache.rocketmq.mqtt.cs.share.GroupName;
-import org.apache.rocketmq.mqtt.cs.share.LocalGroup;
-import org.apache.rocketmq.mqtt.cs.share.OrderBy;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
+import org.apache.rocketmq.mqtt.cs.group.LocalGroup;
+import org.apache.rocketmq.mqtt.cs.group.OrderBy;
 import org.jspecify.annotations.Nullable;
 
 /**

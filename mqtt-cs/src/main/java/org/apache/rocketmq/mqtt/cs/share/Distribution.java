@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.share;
 
 
-/** How a group chooses the member for a message. Plug-ins see this type in the settings. */
+/** How a group chooses the member for a message. */
 public enum Distribution {
     /** The member with the largest free part of its window; among equal ones, that which has waited the longest. */
     FREE_WINDOW,

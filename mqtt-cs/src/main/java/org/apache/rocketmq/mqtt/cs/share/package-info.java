@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Shared subscriptions. A group of clients has a stored session of its own, which one gateway at a time reads like that of a
- * connected client. What this session receives is dispatched to the group's members on all gateways.
- */
+/** What the settings, and so plug-ins, see of shared subscriptions. The groups themselves are in {@code cs.group}. */
 @NullMarked
 package org.apache.rocketmq.mqtt.cs.share;
 

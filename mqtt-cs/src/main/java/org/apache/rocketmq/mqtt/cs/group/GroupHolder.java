@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.cs.share.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;

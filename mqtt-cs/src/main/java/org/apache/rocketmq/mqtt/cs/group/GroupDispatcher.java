@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
+import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;

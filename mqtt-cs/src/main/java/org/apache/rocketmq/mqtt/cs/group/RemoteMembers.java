@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.concurrent.Executor;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.share.GroupCall.Answer;
+import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
 
 /**
  * The members on other gateways of a group that this one holds. They leave if their gateway has not named them for {@value

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.share.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import java.util.Objects;

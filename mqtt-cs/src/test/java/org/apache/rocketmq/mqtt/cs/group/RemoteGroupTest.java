@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import io.netty.util.concurrent.Future;
@@ -20,8 +20,8 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
-import org.apache.rocketmq.mqtt.cs.share.GroupCall.Answer;
-import org.apache.rocketmq.mqtt.cs.share.GroupCall.Entry;
+import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
+import org.apache.rocketmq.mqtt.cs.group.GroupCall.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**

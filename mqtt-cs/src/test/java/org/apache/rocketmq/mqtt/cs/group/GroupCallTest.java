@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.share;
+package org.apache.rocketmq.mqtt.cs.group;
 
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import java.util.HexFormat;
@@ -21,8 +21,8 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.cs.share.GroupCall.Answer;
-import org.apache.rocketmq.mqtt.cs.share.GroupCall.Entry;
+import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
+import org.apache.rocketmq.mqtt.cs.group.GroupCall.Entry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
