@@ -24,11 +24,11 @@ import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
+import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
-import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 
 /**
  * A gateway with embedded channels instead of sockets and all ports in memory. The test runs its event loop and clock.

@@ -14,12 +14,12 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
-import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
-import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.FrameCache;
 import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
@@ -99,7 +99,8 @@ public class DispatchBenchmark extends MicroBenchmark {
             channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
             MqttOutlet outlet = new MqttOutlet(channel, frameCache, null, false);
             Receiver receiver = outlet.receiver(new ClientId("c" + i), settings, Integer.MAX_VALUE);
-            subscribers[i] = new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
+            subscribers[i] =
+                    new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);
             subscribers[i].subscribe(store.queueOf(FILTER), store.recentPoint(), qos);
         }
     }

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.List;
 import java.nio.charset.StandardCharsets;
-import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 
 /** The formats of values in requests between gateways. Lengths and counts have four bytes there. */
 public final class PeerCodecs {
@@ -18,8 +18,8 @@ public final class PeerCodecs {
     private static final Codec<byte[]> BYTES = Codec.block(Codec.I32);
     private static final Codec<Payload> PAYLOAD = BYTES.as(Payload::of, Payload::bytes);
 
-    public static final Codec<String> TEXT = BYTES.as(
-            bytes -> new String(bytes, StandardCharsets.UTF_8), text -> text.getBytes(StandardCharsets.UTF_8));
+    public static final Codec<String> TEXT =
+            BYTES.as(bytes -> new String(bytes, StandardCharsets.UTF_8), text -> text.getBytes(StandardCharsets.UTF_8));
 
     public static final Codec<Qos> QOS = Codec.U8.as(Qos::of, Qos::level);
     public static final Codec<TopicFilter> FILTER = TEXT.as(TopicFilter::new, TopicFilter::value);

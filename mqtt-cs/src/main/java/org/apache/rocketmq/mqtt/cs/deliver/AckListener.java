@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-
 /**
  * Follows the acknowledgements of a session for messages that a shared group keeps until then. The session does not
  * store these messages or repeat them. Event loop only.

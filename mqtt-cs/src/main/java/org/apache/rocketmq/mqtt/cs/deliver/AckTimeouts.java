@@ -1,30 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.function.Consumer;
 import io.netty.util.concurrent.Future;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.port.RetryStore;
-import org.apache.rocketmq.mqtt.common.runtime.Sha256;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the messages that a connected receiver does not acknowledge in time.

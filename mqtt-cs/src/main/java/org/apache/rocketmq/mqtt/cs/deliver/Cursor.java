@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +11,6 @@ import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,12 +80,7 @@ final class Cursor {
     }
 
     /** @param from log position of the first message */
-    Cursor(
-            DeliveryContext context,
-            SharedQueue queue,
-            long from,
-            SentAhead sentAhead,
-            Listener listener) {
+    Cursor(DeliveryContext context, SharedQueue queue, long from, SentAhead sentAhead, Listener listener) {
         this.context = context;
         this.queue = queue;
         this.from = from;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import java.time.Duration;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.common.port.Tracer;
 
 /** What all parts of the delivery to one session use. It refers to none of them. Event loop only. */
 final class DeliveryContext {

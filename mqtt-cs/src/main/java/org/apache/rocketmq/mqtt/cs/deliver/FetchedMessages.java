@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
+import org.jspecify.annotations.Nullable;
 
 /** The messages that one {@link Cursor} has fetched, because it is behind the shared window. Event loop only. */
 final class FetchedMessages {

@@ -2,10 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.nio.ByteBuffer;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import java.security.MessageDigest;
-import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
 /** Identifies the stored copy of a message without keeping it: 128 bits of the SHA-256 of its topic and payload. */
 record Fingerprint(long high, long low) {

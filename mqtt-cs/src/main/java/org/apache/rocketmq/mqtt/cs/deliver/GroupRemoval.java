@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 
 /**
  * Removes messages of QoS 2 from the stored session of their group before they are sent to a client without a stored
@@ -85,16 +84,14 @@ final class GroupRemoval {
     }
 
     private void write(Claim group, List<SessionChange> changes, List<GroupMessage> messages, Duration pause) {
-        context.call(() -> context.loop.sessions.write(group, changes),
-                done -> ended(messages, onRemoved),
-                fault -> {
-                    if (GatewayException.of(fault).category() == Category.RETRY && !context.isClosed()) {
-                        Future<?> unused = context.schedule(
-                                pause, () -> write(group, changes, messages, context.loop.nextRetry(pause)));
-                    } else {
-                        ended(messages, onRefused);
-                    }
-                });
+        context.call(() -> context.loop.sessions.write(group, changes), done -> ended(messages, onRemoved), fault -> {
+            if (GatewayException.of(fault).category() == Category.RETRY && !context.isClosed()) {
+                Future<?> unused =
+                        context.schedule(pause, () -> write(group, changes, messages, context.loop.nextRetry(pause)));
+            } else {
+                ended(messages, onRefused);
+            }
+        });
     }
 
     private void ended(List<GroupMessage> messages, Consumer<List<GroupMessage>> then) {

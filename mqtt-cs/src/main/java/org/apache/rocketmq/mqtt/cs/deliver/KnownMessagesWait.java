@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**

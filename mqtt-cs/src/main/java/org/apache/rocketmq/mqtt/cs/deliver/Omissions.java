@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
 import java.util.List;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.jspecify.annotations.Nullable;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.jspecify.annotations.Nullable;
 
 /** Decides which messages the receiver of a session does not get, counts them and reports them. Event loop only. */
 final class Omissions {
@@ -83,7 +83,8 @@ final class Omissions {
     void trace(Message message, Omission why) {
         if (tracer.isActive()) {
             String reason = why.name().toLowerCase(Locale.ROOT);
-            tracer.add(TraceStep.of(TraceStep.Kind.NOT_SENT, client, message.topic().value(), null, reason));
+            tracer.add(TraceStep.of(
+                    TraceStep.Kind.NOT_SENT, client, message.topic().value(), null, reason));
         }
     }
 }

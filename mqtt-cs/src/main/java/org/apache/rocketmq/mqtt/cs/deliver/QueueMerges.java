@@ -4,9 +4,9 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
@@ -101,8 +101,8 @@ final class QueueMerges {
         }
         List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
         if (!others.isEmpty()) {
-            others.removeIf(
-                    other -> position < other.from.at(broker) || context.omissions.isOwn(message, other.options.get(0)));
+            others.removeIf(other ->
+                    position < other.from.at(broker) || context.omissions.isOwn(message, other.options.get(0)));
         }
         return others.isEmpty() || context.omissions.acceptsMerged(message, subscription.optionsWith(others))
                 ? others

@@ -66,7 +66,12 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** @param absence for a resumed session; null for a new subscription */
     QueueSubscription(
-            DeliveryContext context, QueueMerges merges, QueueName queue, StartPoint from, @Nullable Absence absence, Qos granted) {
+            DeliveryContext context,
+            QueueMerges merges,
+            QueueName queue,
+            StartPoint from,
+            @Nullable Absence absence,
+            Qos granted) {
         super(queue, from);
         this.context = context;
         this.merges = merges;
@@ -132,7 +137,8 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
         granted = subscription.qos();
-        options = subscription.options().equals(SubscriptionOptions.NONE) ? NO_OPTIONS : List.of(subscription.options());
+        options =
+                subscription.options().equals(SubscriptionOptions.NONE) ? NO_OPTIONS : List.of(subscription.options());
         if (filter == null && !closed) {
             filter = subscription.filter();
             merges.addFilter(filter, this);

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
-import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +122,8 @@ public final class RetainedSender extends MessageSource {
             query.pauseLive();
             // needs memory beside the pages that are there
             int limit = Math.min(pageLimit(query.subscription), MAX_PAGE_BYTES - MIN_PAGE_BYTES - pageBytes);
-            context.call(() -> store.find(query.filter, null, Math.max(1, limit)),
+            context.call(
+                    () -> store.find(query.filter, null, Math.max(1, limit)),
                     found -> answered(query, found),
                     fault -> {
                         LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
@@ -290,7 +290,8 @@ public final class RetainedSender extends MessageSource {
         lastMessageSize = next.weight();
         context.meters.retainedDelivered.increment();
         Delivery.Held source = new Delivery.Held(next);
-        context.output.write(OutgoingMessage.single(next, qos, window.add(qos, source), source, query.subscription.options));
+        context.output.write(
+                OutgoingMessage.single(next, qos, window.add(qos, source), source, query.subscription.options));
         return true;
     }
 
@@ -313,7 +314,8 @@ public final class RetainedSender extends MessageSource {
         }
         reading = true;
         query.pauseLive();
-        context.call(() -> query.store.find(query.filter, query.after, pageLimit(query.subscription)),
+        context.call(
+                () -> query.store.find(query.filter, query.after, pageLimit(query.subscription)),
                 found -> pageRead(query, found),
                 fault -> retryLater(query, fault));
         return true;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import java.util.TreeMap;
-import java.time.Duration;
 import java.util.concurrent.Future;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.jspecify.annotations.Nullable;
 

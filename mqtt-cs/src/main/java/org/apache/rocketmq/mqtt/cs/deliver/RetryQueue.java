@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayList;
-import java.util.List;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.mqtt.common.port.RetryStore;
-import java.util.Set;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 
 /**
  * Moves messages of QoS 1 that a client does not acknowledge in time to its retry queue. They are delivered again from
@@ -48,7 +48,6 @@ final class RetryQueue {
     /** One for each broker with copies. */
     private final List<Runnable> lateAckListeners = new ArrayList<>(0);
 
-
     /**
      * @param onMoved gets the packet id of a message that has left the window
      * @param onExpired gets a message in flight that the broker has deleted
@@ -63,7 +62,8 @@ final class RetryQueue {
 
     void move(Delivery delivery) {
         if (delivery.source() instanceof Delivery.Queued queued) {
-            context.call(() -> context.loop.queues.read(queued),
+            context.call(
+                    () -> context.loop.queues.read(queued),
                     found -> found.ifPresentOrElse(
                             stored -> store(delivery, stored.message(), stored.attempts() + 1),
                             () -> expired(delivery)),
@@ -86,7 +86,8 @@ final class RetryQueue {
         }
         RetryStore store = context.loop.retries;
         boolean last = attempt >= context.loop.settings.maxAttempts();
-        context.call(() -> last
+        context.call(
+                () -> last
                         ? store.bury(client, message, "not acknowledged, sent " + attempt + " times")
                         : store.setAside(client, message, attempt),
                 nothing -> {
@@ -123,7 +124,6 @@ final class RetryQueue {
         }
         onMoved.accept(delivery.packetId());
     }
-
 
     /** Handles a PUBACK. Returns false if its packet id is not that of a moved message. */
     boolean acknowledgeLate(int packetId) {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.List;
-
 /** A group of clients with a shared subscription, as its members see it. Safe for any thread. */
 public interface SharedGroup {
 

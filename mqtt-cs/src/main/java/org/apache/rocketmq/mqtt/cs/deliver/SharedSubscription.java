@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,11 +9,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
-import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +47,18 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     private boolean closed;
 
     SharedSubscription(
-            DeliveryContext context, InflightWindow window, SourceScheduler sources, SharedGroup group, Subscription wanted) {
+            DeliveryContext context,
+            InflightWindow window,
+            SourceScheduler sources,
+            SharedGroup group,
+            Subscription wanted) {
         this.context = context;
         this.window = window;
         this.sources = sources;
         this.group = group;
         this.wanted = wanted;
-        this.removal = isStored() ? null : new GroupRemoval(context, this::mustLeaveGroup, this::removed, this::refused);
+        this.removal =
+                isStored() ? null : new GroupRemoval(context, this::mustLeaveGroup, this::removed, this::refused);
     }
 
     @Override

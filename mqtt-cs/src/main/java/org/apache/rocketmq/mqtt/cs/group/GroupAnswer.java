@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.List;
-import org.apache.rocketmq.mqtt.common.model.Payload;
-
 /** The answer to a {@link GroupCall}. */
 enum GroupAnswer {
     /** The gateway does not have what the request is for, so the caller must search the group again. */

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,11 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -225,7 +225,10 @@ final class GroupDispatcher {
     }
 
     private @Nullable MemberState stateOf(GroupMember member) {
-        return members.stream().filter(state -> state.member == member).findFirst().orElse(null);
+        return members.stream()
+                .filter(state -> state.member == member)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Gives waiting messages to members, in the order in which the group received them. */
@@ -233,7 +236,8 @@ final class GroupDispatcher {
         if (paused) {
             return;
         }
-        List<MemberState> open = members.stream().filter(state -> !state.stopped).toList();
+        List<MemberState> open =
+                members.stream().filter(state -> !state.stopped).toList();
         finishRefused(open);
         boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
         Set<String> heldKeys = new HashSet<>(0);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
@@ -20,6 +18,8 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
      * @param onUsedElsewhere called when other gateways begin to have members, and when they have none
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
-    GroupHolder(GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
+    GroupHolder(
+            GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
         this.name = name;
         this.loop = loop;
         this.executor = loop.executor();

@@ -2,16 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.jspecify.annotations.Nullable;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.jspecify.annotations.Nullable;
 
 /** Asks other gateways about groups, and limits the messages that are on the way to them. Safe for any thread. */
 final class GroupPeers {

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.Arrays;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
-import org.apache.rocketmq.mqtt.common.internal.PeerService;
-import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
-import org.apache.rocketmq.mqtt.common.internal.Union;
-
 import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I32;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.QOS;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.TEXT;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
+
+import java.util.Arrays;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.internal.PeerService;
+import org.apache.rocketmq.mqtt.common.internal.Union;
+import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 
 /** The bytes of a {@link GroupCall} and its answer. Gateways of different releases exchange them during an upgrade. */
 final class GroupProtocol {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.function.BiConsumer;
-import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import io.netty.util.concurrent.EventExecutor;
-import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
+import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
+import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
 /**
  * What the groups of one event loop need from their gateway. Event loop only.

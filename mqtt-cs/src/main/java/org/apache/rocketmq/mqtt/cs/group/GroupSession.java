@@ -1,20 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import io.netty.util.concurrent.EventExecutor;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import java.util.Objects;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
-import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
-import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
-import org.apache.rocketmq.mqtt.cs.SessionOwner;
-import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
-import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
-import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,23 +12,29 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -351,8 +346,8 @@ final class GroupSession implements Outlet, SessionOwner {
 
     private void failed(Throwable fault) {
         if (!ended && GatewayException.of(fault).category() != Category.REFUSED) { // refused: another gateway has it
-            loop.delays().accept(name,
-                            "the group's session fails, and starts again: " + GatewayException.plainText(fault));
+            loop.delays()
+                    .accept(name, "the group's session fails, and starts again: " + GatewayException.plainText(fault));
         }
         end(End.UNAVAILABLE, fault.toString());
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import io.netty.util.concurrent.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,6 +13,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,12 @@ public final class LocalGroup implements SharedGroup {
      * @param onUse called when other gateways begin to need the group
      * @param onEndOfUse called when they stop to need it, and when a member leaves
      */
-    LocalGroup(GroupName name, GroupServices loop, GroupPeers peers, Consumer<LocalGroup> onUse, Consumer<LocalGroup> onEndOfUse) {
+    LocalGroup(
+            GroupName name,
+            GroupServices loop,
+            GroupPeers peers,
+            Consumer<LocalGroup> onUse,
+            Consumer<LocalGroup> onEndOfUse) {
         this.peers = peers;
         this.onUse = onUse;
         this.onEndOfUse = onEndOfUse;
@@ -145,8 +150,7 @@ public final class LocalGroup implements SharedGroup {
         LOG.debug("group={} lost", name);
         connection = null;
         searching = true;
-        long connectedMillis =
-                TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - connectedAt);
+        long connectedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - connectedAt);
         retryMillis =
                 connectedMillis > STABLE_MILLIS ? FIRST_RETRY_MILLIS : Math.min(2 * retryMillis, LAST_RETRY_MILLIS);
         searchAfter(retryMillis);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.ThreadLocalRandom;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.cs.share.Distribution;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the member for the next message of a group, as its {@link Distribution} says. Event loop only. */
 final class MemberChooser {
@@ -31,7 +31,11 @@ final class MemberChooser {
     @Nullable
     MemberState choose(List<MemberState> members, Message message) {
         return switch (distribution) {
-            case FREE_WINDOW -> members.stream().filter(MemberState::hasRoom).max(BY_FREE_WINDOW).orElse(null);
+            case FREE_WINDOW ->
+                members.stream()
+                        .filter(MemberState::hasRoom)
+                        .max(BY_FREE_WINDOW)
+                        .orElse(null);
             case ROUND_ROBIN -> nextInRotation(members);
             case RANDOM -> anyFree(members);
             case STICKY -> ifFree(last != null && members.contains(last) ? last : members.get(0));

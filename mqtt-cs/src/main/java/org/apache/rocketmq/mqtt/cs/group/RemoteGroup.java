@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.Expiry;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Entry;
 import org.jspecify.annotations.Nullable;
@@ -188,8 +188,7 @@ final class RemoteGroup implements GroupConnection {
 
     private void give(RemoteMember remote, List<Entry> entries) {
         for (Entry entry : entries) {
-            Delivery.Queued source =
-                    entry.sourceIn(queues.queueOf(name.filter()));
+            Delivery.Queued source = entry.sourceIn(queues.queueOf(name.filter()));
             CompletableFuture<Optional<Message>> found = entry.message() == null
                     ? PortCall.invoke(() -> queues.read(source))
                             .thenApply(stored -> stored.map(StoredMessage::message))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.concurrent.Executor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -101,7 +100,13 @@ final class RemoteMembers {
      * @param dispatcher gets their answers
      * @param executor runs a change of the members on the event loop, unless the group has ended
      */
-    RemoteMembers(GroupName name, GroupServices loop, GroupPeers peers, GroupConnection group, GroupDispatcher dispatcher, Executor executor) {
+    RemoteMembers(
+            GroupName name,
+            GroupServices loop,
+            GroupPeers peers,
+            GroupConnection group,
+            GroupDispatcher dispatcher,
+            Executor executor) {
         this.name = name;
         this.queue = loop.ports().queues().queueOf(name.filter());
         this.clock = loop::nanoTime;

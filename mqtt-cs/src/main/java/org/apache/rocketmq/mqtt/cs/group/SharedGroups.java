@@ -7,15 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToLongFunction;
-import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.common.port.Peers.Service;
-import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.jspecify.annotations.Nullable;
 
 /** The groups with members on this gateway, and those that it reads for members on other gateways. Safe for any thread. */
 public final class SharedGroups {
@@ -98,6 +93,6 @@ public final class SharedGroups {
 
     private CompletionStage<GroupAnswer> answer(String node, GroupCall call) {
         Entry entry = groups.get(call.group());
-        return               entry == null ? CompletableFuture.completedStage(GroupAnswer.NO) : entry.group.answer(node, call);
+        return entry == null ? CompletableFuture.completedStage(GroupAnswer.NO) : entry.group.answer(node, call);
     }
 }

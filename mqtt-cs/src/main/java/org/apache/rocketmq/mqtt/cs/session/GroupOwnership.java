@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.group.GroupServices;
-import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
-import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.jspecify.annotations.Nullable;
 
 /** Claims the session of a shared group like that of a client: it is taken over, released and expires in the same way. */
 final class GroupOwnership implements GroupClaim {

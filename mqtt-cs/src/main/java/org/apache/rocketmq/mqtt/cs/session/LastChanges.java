@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
-import org.apache.rocketmq.mqtt.common.internal.Union;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.U16;
@@ -12,23 +8,17 @@ import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.QOS;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.TEXT;
 import static org.apache.rocketmq.mqtt.common.internal.PeerCodecs.listOf;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /**
  * The changes of a session that were not written when a claim ended, and their format in the answer to a takeover.

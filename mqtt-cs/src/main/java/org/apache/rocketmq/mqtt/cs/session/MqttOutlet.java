@@ -1,33 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.buffer.ByteBufAllocator;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.codec.Dialect;
-import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
-import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
-import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
-import org.apache.rocketmq.mqtt.cs.codec.PacketType;
-import org.apache.rocketmq.mqtt.cs.codec.PublishTail;
-import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.Omission;
-import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
-import org.apache.rocketmq.mqtt.common.model.TraceStep;
-import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.codec.Dialect;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
+import org.apache.rocketmq.mqtt.cs.codec.PacketType;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
-import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder.Head;
 import org.apache.rocketmq.mqtt.cs.codec.PublishFrame;
+import org.apache.rocketmq.mqtt.cs.codec.PublishTail;
+import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the messages of one client to its channel, as packets of its version of MQTT. Event loop only. */
@@ -56,7 +48,13 @@ public final class MqttOutlet implements Outlet {
     public Receiver receiver(ClientId client, ConnectSettings settings, int receiveMaximum) {
         boolean isMqtt5 = encoder != null;
         int window = Math.min(settings.maxInflight(), receiveMaximum);
-        return new Receiver(client, window, !isMqtt5, isMqtt5, !isMqtt5 || settings.protocol().mergesOverlaps(), true);
+        return new Receiver(
+                client,
+                window,
+                !isMqtt5,
+                isMqtt5,
+                !isMqtt5 || settings.protocol().mergesOverlaps(),
+                true);
     }
 
     @Override

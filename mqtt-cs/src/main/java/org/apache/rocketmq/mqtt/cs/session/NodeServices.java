@@ -5,9 +5,9 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
+import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
-import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 
 /** What the sessions of a node share. Safe for any thread. */
 public record NodeServices(

@@ -33,11 +33,11 @@ import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
-import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.group.LocalGroup;
 import org.apache.rocketmq.mqtt.cs.group.OrderBy;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.share;
 
-
 /** How a group chooses the member for a message. */
 public enum Distribution {
     /** The member with the largest free part of its window; among equal ones, that which has waited the longest. */

@@ -7,7 +7,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -39,7 +38,8 @@ final class EventLoopDeliveryTest {
     }
 
     private QueueSubscription attach(Map<String, Long> marks) {
-        QueueSubscription subscription = TestDelivery.to(channel, loop).subscribe(QUEUE, new StartPoint(marks), Qos.AT_MOST_ONCE);
+        QueueSubscription subscription =
+                TestDelivery.to(channel, loop).subscribe(QUEUE, new StartPoint(marks), Qos.AT_MOST_ONCE);
         attached.add(subscription);
         return subscription;
     }

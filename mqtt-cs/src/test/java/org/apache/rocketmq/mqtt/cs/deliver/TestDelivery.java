@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.channel.Channel;
-import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.FrameCache;
 import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
-import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /** The delivery to a clean session of MQTT 3.1.1, without the rest of a gateway. */
 final class TestDelivery {

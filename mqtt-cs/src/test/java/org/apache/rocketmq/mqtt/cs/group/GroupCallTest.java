@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import java.util.HexFormat;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -112,7 +112,6 @@ final class GroupCallTest {
     void refusesAnUnknownAnswer() {
         assertThat(Stream.of(GroupAnswer.values()).map(each -> ANSWER.decode(ANSWER.encode(each))))
                 .containsExactly(GroupAnswer.values());
-        assertThatThrownBy(() -> ANSWER.decode(new byte[] {3}))
-                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ANSWER.decode(new byte[] {3})).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
-import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,7 +21,13 @@ import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
+import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.internal.Union;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.NUMBER;
@@ -17,6 +15,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -304,4 +304,3 @@ public final class MetaCodec {
         return copy;
     }
 }
-

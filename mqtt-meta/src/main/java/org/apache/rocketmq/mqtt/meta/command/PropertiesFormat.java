@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.ByteReader;
 import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
-import java.util.ArrayList;
-import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;

@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.apache.rocketmq.mqtt.common.internal.Union;
 
 /** A read request from another process to a member. The Raft library transports it as bytes. */
 public sealed interface MemberRequest {

@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.SortedMap;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 

@@ -9,10 +9,10 @@ import static org.apache.rocketmq.mqtt.common.internal.Codec.absent;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.record;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 

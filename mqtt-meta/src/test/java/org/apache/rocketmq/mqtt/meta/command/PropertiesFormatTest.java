@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
-import org.apache.rocketmq.mqtt.common.internal.Codec;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.FLAG;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.I64;
 import static org.apache.rocketmq.mqtt.common.internal.Codec.TEXT;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.jspecify.annotations.Nullable;
@@ -50,4 +50,3 @@ final class PropertiesFormatTest {
         assertThat(MetaCodec.PROPERTIES.decode(FORMER.encode(former))).isEqualTo(without);
     }
 }
-
