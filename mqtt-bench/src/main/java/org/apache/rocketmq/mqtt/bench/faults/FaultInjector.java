@@ -52,7 +52,7 @@ final class FaultInjector {
     }
 
     private List<InjectedFault> lasting() {
-        return run.faults.stream().filter(one -> one.healed == 0).toList();
+        return run.scene.faults.stream().filter(one -> one.healed == 0).toList();
     }
 
     private void inject(Fault fault) throws IOException {
@@ -60,15 +60,15 @@ final class FaultInjector {
         Node node = process ? node(fault.target()) : null;
         List<Layout.Link> links = process ? List.of() : links(fault.target());
         if (node == null && links.isEmpty()) {
-            run.log.event("skipped", "fault", fault.toString());
+            run.scene.log.event("skipped", "fault", fault.toString());
             System.err.println("skipped, since no metadata member leads: " + fault);
             return;
         }
         InjectedFault now =
                 new InjectedFault(fault, node == null ? fault.target() : node.toString(), System.nanoTime());
         recoveries.put(now, run.recoveries.begin(now.begun));
-        run.faults.add(now);
-        run.log.event("fault", "number", fault.number(), "what", fault.toString(), "target", now.target);
+        run.scene.faults.add(now);
+        run.scene.log.event("fault", "number", fault.number(), "what", fault.toString(), "target", now.target);
         System.err.printf("fault %d: %s (%s) for %d ms%n", fault.number(), fault, now.target, fault.lastsMillis());
         if (node != null) {
             hit(fault.kind(), cluster.process(node));
@@ -86,10 +86,10 @@ final class FaultInjector {
                     cluster.process(node).awaitReady();
                 }
             } catch (IOException | RuntimeException e) {
-                run.failures.add("fault " + fault.number() + " was not healed: " + e.getMessage());
+                run.scene.failures.add("fault " + fault.number() + " was not healed: " + e.getMessage());
             }
             now.healed = System.nanoTime();
-            run.log.event("healed", "number", fault.number());
+            run.scene.log.event("healed", "number", fault.number());
             System.err.printf("fault %d: healed%n", fault.number());
         };
         CompletableFuture.delayedExecutor(

@@ -1,19 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.faults;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -34,15 +27,8 @@ import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 
-/**
- * The clients and checkers of one run. Clients that come and go act on one thread, which also owns the random numbers.
- * Event loops report what happens.
- */
+/** The clients and checkers of one run. Event loops report what happens. */
 final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseable {
-    static final int KEEP_ALIVE_SECONDS = 5;
-
-    /** The default of nodeLeaseMs. */
-    static final Duration LEASE = Duration.ofSeconds(10);
 
     private static final Duration TAKEOVER = Duration.ofSeconds(3);
     private static final Duration MARGIN = Duration.ofSeconds(2);
@@ -67,45 +53,25 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     /** One of so many subscribers ends its connections itself. Persistent ones then also change the version of MQTT. */
     private static final int MOVING = 3;
 
-    /** How long a gateway may take to read a message. If it is suspended in this time, it stores the message late. */
-    private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    /** How long a gateway tries to subscribe before it refuses, and a second more. */
-    private static final long SUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    final MqttServers gateways;
-    final EventLog log;
+    final Scene scene;
     final LoadClients clients;
     final SharedGroups groups;
     final RecoveryTimes recoveries;
     final WillChecker wills;
-    final List<InjectedFault> faults = new CopyOnWriteArrayList<>();
 
     /** Consequences of a fault last up to a lease longer than the fault. */
-    final TakeoverChecker takeovers =
-            new TakeoverChecker((from, to) -> hadFault(from - LEASE.toNanos(), to), TAKEOVER, LEASE.plus(MARGIN));
+    final TakeoverChecker takeovers;
 
-    final RedeliveryChecker redeliveries = new RedeliveryChecker(faults);
-
-    /** What went wrong with the run itself, which then proves nothing. */
-    final Queue<String> failures = new ConcurrentLinkedQueue<>();
-
-    /** How gateways broke the protocol to clients that come and go. */
-    final Queue<String> violations = new ConcurrentLinkedQueue<>();
+    final RedeliveryChecker redeliveries;
 
     /** When the subscribers to wills were connected to which gateway. */
     final List<WillChecker.Stay> stays = new CopyOnWriteArrayList<>();
 
     final AtomicInteger probesAccepted = new AtomicInteger();
 
-    /** Whether the history has every message. */
-    final boolean logMessages;
-
     private final Topology topology;
     private final int firstWillFlow;
     private final int firstWatcher;
-    private final long slackNanos;
-    private final Random random;
     private final Versions versions;
 
     /** The number of each client's last attempt to connect, which chooses the gateway. */
@@ -116,15 +82,13 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
 
     private final Map<String, Long> connectedNanos = new ConcurrentHashMap<>();
     private final List<MqttClient> subscribers = new ArrayList<>();
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("bench-clients", true));
 
     FaultRun(Options options, MqttServers gateways, EventLog log, int seed) {
-        this.gateways = gateways;
-        this.log = log;
-        this.random = new Random(seed);
+        this.scene = new Scene(options, gateways, log, seed);
+        this.takeovers = new TakeoverChecker(
+                (from, to) -> scene.hadFault(from - Scene.LEASE.toNanos(), to), TAKEOVER, Scene.LEASE.plus(MARGIN));
+        this.redeliveries = new RedeliveryChecker(scene.faults);
         this.versions = new Versions(seed);
-        this.logMessages = options.get("history").equals("messages");
         int persistent = options.number("subscribers");
         String prefix = Options.newPrefix("faults");
         Topology mixed = Topology.mixed(
@@ -137,22 +101,14 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
                 .flatMap(this::paths)
                 .distinct()
                 .toList());
-        this.slackNanos = options.nanos("broker-slack");
-        DeliveryChecker checker = new DeliveryChecker(this::mayBeReordered, false);
+        DeliveryChecker checker = new DeliveryChecker(scene::mayBeReordered, false);
         this.wills = new WillChecker(checker);
         this.clients = new LoadClients(topology, new LoadClients.Settings(64, false, false), this, checker);
         for (int flow = 0; flow < firstWillFlow; flow++) {
             checker.orderAcrossTopics(flow, topology.topics().get(flow).publisher());
         }
         clients.observe(this);
-        this.groups = new SharedGroups(this, options, seed);
-    }
-
-    /** Whether a message published at one moment may arrive after one that was published later. */
-    boolean mayBeReordered(int qos, long from, long to) {
-        return faults.stream()
-                .anyMatch(one -> (one.fault.movesTopics() && one.touches(from - slackNanos, to + slackNanos))
-                        || (qos == 0 && one.fault.suspendsGateway() && one.touches(from, from + UNREAD_NANOS)));
+        this.groups = new SharedGroups(scene, clients, this, options, seed);
     }
 
     /** Adds a topic for the wills of each client that has some, and persistent subscribers to all of them. */
@@ -182,27 +138,22 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
         return "p" + topic.publisher() + " q" + topic.qos() + " " + subscriber;
     }
 
-    /** Whether there was a fault at any time from one moment to the other. */
-    boolean hadFault(long from, long to) {
-        return faults.stream().anyMatch(fault -> fault.touches(from, to));
-    }
-
     /** Connects all clients, and begins with those that come and go. */
     void start(Options options) {
         clients.open();
         groups.start();
         for (int i = 0; i < options.number("mortals"); i++) {
-            later(i, new WillClient(this, firstWillFlow + i)::connect);
+            scene.later(i, new WillClient(scene, clients, wills, firstWillFlow + i)::connect);
         }
         for (int i = 0; i < options.number("roamers"); i++) {
-            later(i, new TakeoverClient(this, i)::move);
+            scene.later(i, new TakeoverClient(scene, clients, takeovers, i)::move);
         }
         for (int i = MOVING - 1; i < firstWatcher; i += MOVING) {
             MqttClient client = subscribers.get(i);
-            later(5_000, () -> move(client));
+            scene.later(5_000, () -> move(client));
         }
-        later(0, () -> probe(0));
-        later(0, this::ping);
+        scene.later(0, () -> probe(0));
+        scene.later(0, this::ping);
     }
 
     /** Bursts of one publisher and QoS after another, until the pacer is closed. */
@@ -214,21 +165,21 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
 
     private void ping() {
         subscribers.subList(0, firstWatcher).forEach(MqttClient::ping);
-        later(PING_MILLIS, this::ping);
+        scene.later(PING_MILLIS, this::ping);
     }
 
     /** Ends a connection at any moment, or with acknowledgements that have just arrived, or with some missing. */
     private void move(MqttClient client) {
-        Ending ending = ENDINGS.get(between(0, ENDINGS.size() - 1));
-        switch (between(0, 2)) {
+        Ending ending = ENDINGS.get(scene.between(0, ENDINGS.size() - 1));
+        switch (scene.between(0, 2)) {
             case 0 -> client.move(ending == Ending.DISCONNECT);
             case 1 -> client.moveAfterPing(ending);
             default -> {
                 client.withholdAcknowledgements();
-                later(WITHHOLD_MILLIS, () -> client.moveAfterPing(ending));
+                scene.later(WITHHOLD_MILLIS, () -> client.moveAfterPing(ending));
             }
         }
-        later(between(5_000, 12_000), () -> move(client));
+        scene.later(scene.between(5_000, 12_000), () -> move(client));
     }
 
     /** Connects a new client, to one gateway after another, to measure when that works again. */
@@ -240,43 +191,13 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
             connection.disconnect(1_000);
         };
         String clientId = clients.clientId("probe-" + number);
-        Connection.open(gateways, number, number, gateways.connect(clientId, 0, true), listener);
-        later(PROBE_MILLIS, () -> probe(number + 1));
-    }
-
-    /** Runs a task on the thread of the run, unless it has ended. */
-    void later(long millis, Runnable task) {
-        Runnable guarded = () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                failures.add("a client failed: " + e);
-            }
-        };
-        if (!thread.isShutdown()) {
-            var unused = thread.schedule(guarded, millis, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    /** On the thread of the run. */
-    int between(int least, int most) {
-        return least + random.nextInt(most - least + 1);
-    }
-
-    /** The same CONNECT in one of both versions. On the thread of the run. */
-    Connect inAnyVersion(Connect connect) {
-        return between(0, 1) == 0 ? connect : connect.mqtt5(Versions.RECEIVE_MAXIMUM);
-    }
-
-    /** No more clients come and go. */
-    void stop() {
-        thread.shutdownNow();
-        boolean unused = Pacer.await(1, thread::isTerminated);
+        Connection.open(scene.gateways, number, number, scene.gateways.connect(clientId, 0, true), listener);
+        scene.later(PROBE_MILLIS, () -> probe(number + 1));
     }
 
     @Override
     public void close() {
-        stop();
+        scene.stop();
         groups.close();
         clients.close();
     }
@@ -285,33 +206,31 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     public SessionClient client(int index, int node, String clientId, boolean clean, SessionClient.Listener events) {
         IntSupplier next = () -> attempts.merge(clientId, node, (last, first) -> last + 1);
         boolean changing = !clean && index % MOVING == MOVING - 1;
-        Supplier<Connect> version = versions.next(gateways.connect(clientId, KEEP_ALIVE_SECONDS, clean), changing);
+        Supplier<Connect> version =
+                versions.next(scene.gateways.connect(clientId, Scene.KEEP_ALIVE_SECONDS, clean), changing);
         Supplier<Connect> connect = () -> {
             Connect chosen = version.get();
             connects.put(clientId, chosen);
             return chosen;
         };
-        MqttClient client = new MqttClient(gateways, index, next, connect, WINDOW, events);
+        MqttClient client = new MqttClient(scene.gateways, index, next, connect, WINDOW, events);
         subscribers.add(client);
         return client;
     }
 
-    /** A SUBSCRIBE needs the metadata, and all gateways have to know of it. */
     @Override
     public boolean mayRefuse() {
-        long now = System.nanoTime();
-        return faults.stream()
-                .anyMatch(one -> one.fault.hindersSubscriptions() && one.touches(now - SUBSCRIBE_NANOS, now));
+        return scene.mayRefuse();
     }
 
     @Override
     public void connection(String client, String event, Object... details) {
         String clientId = clients.clientId(client);
-        int gateway = 1 + attempts.getOrDefault(clientId, 0) % gateways.size();
+        int gateway = 1 + attempts.getOrDefault(clientId, 0) % scene.gateways.size();
         Connect connect = connects.get(clientId);
         Stream<Object> where =
                 Stream.of("client", client, "gateway", gateway, "mqtt", connect == null ? "" : connect.version());
-        log.event(event, Stream.concat(where, Stream.of(details)).toArray());
+        scene.log.event(event, Stream.concat(where, Stream.of(details)).toArray());
         long now = System.nanoTime();
         if (event.equals("connected")) {
             connectedNanos.put(client, now);
@@ -331,8 +250,8 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     @Override
     public void message(String client, String event, Stamp stamp) {
         boolean will = stamp.flow() >= firstWillFlow;
-        if (logMessages || will) {
-            log.event(event, "client", client, "flow", stamp.flow(), "sequence", stamp.sequence());
+        if (scene.logMessages || will) {
+            scene.log.event(event, "client", client, "flow", stamp.flow(), "sequence", stamp.sequence());
         }
         Topic topic = topology.topics().get(stamp.flow());
         if (event.equals("published") && topic.qos() == 1) {

@@ -86,7 +86,7 @@ public final class FaultTest implements Scenario {
             injector.run(schedule);
             Pacer.sleep(options.number("warmup"));
         }
-        run.stop();
+        run.scene.stop();
         System.err.println("waiting for the last messages ...");
         DeliveryChecker checker = run.clients.checker();
         run.clients.await(
@@ -96,17 +96,17 @@ public final class FaultTest implements Scenario {
         run.clients.reconnectSubscribers(report);
         run.groups.finish(options.number("quiet"), report);
         injector.describe(report);
-        Duration silence = Duration.ofMillis(FaultRun.KEEP_ALIVE_SECONDS * 1_500L);
+        Duration silence = Duration.ofMillis(Scene.KEEP_ALIVE_SECONDS * 1_500L);
         WillChecker.Times times =
-                new WillChecker.Times(FaultRun.LEASE, silence, Duration.ofSeconds(options.number("will-margin")), warm);
+                new WillChecker.Times(Scene.LEASE, silence, Duration.ofSeconds(options.number("will-margin")), warm);
         run.wills.describe(
-                new WillChecker.Circumstances(run.faults, run.stays, options.number("gateways"), times), report);
+                new WillChecker.Circumstances(run.scene.faults, run.stays, options.number("gateways"), times), report);
         run.clients.describeAfterFaults(report);
         run.redeliveries.describe(report);
         run.groups.describe(report);
         run.takeovers.faults().forEach(report::fault);
-        run.violations.forEach(report::fault);
-        run.failures.forEach(report::fault);
+        run.scene.violations.forEach(report::fault);
+        run.scene.failures.forEach(report::fault);
         report.latency("send lag", phase.sendLag());
         if (phase.sendLag().percentile(99) > TimeUnit.MILLISECONDS.toMicros(100)) {
             report.note("the machine was too busy, so that times mean nothing: see send lag");
@@ -116,12 +116,12 @@ public final class FaultTest implements Scenario {
         report.put("run", "takeovers", run.takeovers.takeovers());
         report.put("run", "takeovers_with_overlap", run.takeovers.overlaps());
         for (DeliveryChecker.Violation violation : checker.violations()) {
-            long published = run.log.millis(violation.publishedNanos());
-            run.log.event("violation", "what", violation.toString(), "published_ms", published);
+            long published = run.scene.log.millis(violation.publishedNanos());
+            run.scene.log.event("violation", "what", violation.toString(), "published_ms", published);
         }
         for (RedeliveryChecker.Violation one : run.redeliveries.violations()) {
-            long sent = run.log.millis(one.sinceNanos());
-            run.log.event("violation", "what", one.toString(), "since_ms", sent);
+            long sent = run.scene.log.millis(one.sinceNanos());
+            run.scene.log.event("violation", "what", one.toString(), "since_ms", sent);
         }
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));

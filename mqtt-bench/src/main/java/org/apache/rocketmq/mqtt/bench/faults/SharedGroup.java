@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.bench.load.LoadClients;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 
 /**
@@ -30,7 +31,8 @@ final class SharedGroup {
 
     final Kind kind;
     final SharedGroupChecker checker;
-    private final FaultRun run;
+    private final Scene scene;
+    private final LoadClients clients;
     private final Versions versions;
 
     /** Also those that never come back. */
@@ -39,8 +41,9 @@ final class SharedGroup {
     private final List<SharedMember> current = new CopyOnWriteArrayList<>();
     private final List<Absence> absences = new CopyOnWriteArrayList<>();
 
-    SharedGroup(FaultRun run, Kind kind, SharedGroupChecker checker, Versions versions) {
-        this.run = run;
+    SharedGroup(Scene scene, LoadClients clients, Kind kind, SharedGroupChecker checker, Versions versions) {
+        this.scene = scene;
+        this.clients = clients;
         this.kind = kind;
         this.checker = checker;
         this.versions = versions;
@@ -51,15 +54,15 @@ final class SharedGroup {
             current.add(newMember(place == 0));
             join(place);
         }
-        run.later(run.between(10_000, 20_000), this::leaveTogether);
+        scene.later(scene.between(10_000, 20_000), this::leaveTogether);
     }
 
     /** At QoS 2, messages stay with the session of a member, so that only persistent ones lose none [MQTT5-4.8.2-5]. */
     private SharedMember newMember(boolean persistent) {
-        boolean clean = !persistent && kind.qos == 1 && run.between(0, 1) == 0;
-        String clientId = run.clients.clientId("shared-" + kind.name + "-" + all.size());
-        Connect connect = run.gateways.connect(clientId, FaultRun.KEEP_ALIVE_SECONDS, clean);
-        SharedMember member = new SharedMember(run, kind, checker, connect, versions.next(connect, !clean));
+        boolean clean = !persistent && kind.qos == 1 && scene.between(0, 1) == 0;
+        String clientId = clients.clientId("shared-" + kind.name + "-" + all.size());
+        Connect connect = scene.gateways.connect(clientId, Scene.KEEP_ALIVE_SECONDS, clean);
+        SharedMember member = new SharedMember(scene, kind, checker, connect, versions.next(connect, !clean));
         all.add(member);
         return member;
     }
@@ -67,37 +70,37 @@ final class SharedGroup {
     private void join(int place) {
         long away = absences.isEmpty() ? 0 : absences.get(absences.size() - 1).to - System.nanoTime();
         if (away > 0) {
-            run.later(TimeUnit.NANOSECONDS.toMillis(away) + 1, () -> join(place));
+            scene.later(TimeUnit.NANOSECONDS.toMillis(away) + 1, () -> join(place));
             return;
         }
         current.get(place).connect();
         if (place > 0) {
-            run.later(run.between(2_000, 10_000), () -> leave(place));
+            scene.later(scene.between(2_000, 10_000), () -> leave(place));
         }
     }
 
     private void leave(int place) {
         leave(current.get(place));
-        if (run.between(0, 2) == 0) {
+        if (scene.between(0, 2) == 0) {
             current.set(place, newMember(false));
         }
-        run.later(run.between(200, 4_000), () -> join(place));
+        scene.later(scene.between(200, 4_000), () -> join(place));
     }
 
     private void leave(SharedMember member) {
-        var unused = member.leave(run.between(0, 1) == 0);
+        var unused = member.leave(scene.between(0, 1) == 0);
     }
 
     /** For some seconds. The group keeps its messages for the next member, which may have a new client id. */
     private void leaveTogether() {
         long now = System.nanoTime();
-        absences.add(new Absence(now, now + TimeUnit.MILLISECONDS.toNanos(run.between(3_000, 6_000))));
+        absences.add(new Absence(now, now + TimeUnit.MILLISECONDS.toNanos(scene.between(3_000, 6_000))));
         current.forEach(this::leave);
-        if (run.between(0, 1) == 0) {
+        if (scene.between(0, 1) == 0) {
             current.set(0, newMember(true));
         }
         join(0);
-        run.later(run.between(25_000, 50_000), this::leaveTogether);
+        scene.later(scene.between(25_000, 50_000), this::leaveTogether);
     }
 
     /** Whether all members were away at any time from one moment to the other. */

@@ -32,16 +32,16 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** How long after the kill of its gateway a group may stand still. */
-    private static final long TAKEOVER_NANOS = FaultRun.LEASE.plusSeconds(1).toNanos();
+    private static final long TAKEOVER_NANOS = Scene.LEASE.plusSeconds(1).toNanos();
 
     final List<SharedGroup> groups = new ArrayList<>();
-    private final FaultRun run;
+    private final Scene scene;
     private final int members;
     private final double rate;
     private final LoadClients publishers;
 
-    SharedGroups(FaultRun run, Options options, int seed) {
-        this.run = run;
+    SharedGroups(Scene scene, LoadClients clients, LoadClients.Factory factory, Options options, int seed) {
+        this.scene = scene;
         this.members = options.number("group-members");
         this.rate = options.number("group-rate");
         String prefix = Options.newPrefix("shared");
@@ -58,19 +58,19 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
                 SharedGroupChecker checker = new SharedGroupChecker(
                         kind.qos(),
                         kind.ordered(),
-                        (from, to) -> run.hadFault(from - CALM_NANOS, to),
-                        run::mayBeReordered);
-                groups.add(new SharedGroup(run, kind, checker, versions));
+                        (from, to) -> scene.hadFault(from - CALM_NANOS, to),
+                        scene::mayBeReordered);
+                groups.add(new SharedGroup(scene, clients, kind, checker, versions));
             }
         }
         this.publishers =
-                new LoadClients(new Topology(topics, List.of()), new LoadClients.Settings(64, false, false), run);
+                new LoadClients(new Topology(topics, List.of()), new LoadClients.Settings(64, false, false), factory);
         publishers.observe(this);
     }
 
     /** Returns when each group has a member, from which on it must get all messages. */
     void start() {
-        groups.forEach(group -> run.later(0, () -> group.start(members)));
+        groups.forEach(group -> scene.later(0, () -> group.start(members)));
         boolean unused = Pacer.await(
                 SETUP_SECONDS,
                 () -> groups.stream().allMatch(SharedGroup::isReady)
@@ -121,7 +121,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
 
     @Override
     public void connection(String client, String event, Object... details) {
-        run.log.event(
+        scene.log.event(
                 event,
                 "client",
                 publishers.clientId(client),
@@ -140,14 +140,14 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
             group.sessionFaults().forEach(report::fault);
             group.checker
                     .violations()
-                    .forEach(violation -> run.log.event(
+                    .forEach(violation -> scene.log.event(
                             "violation",
                             "group",
                             group.kind.name(),
                             "what",
                             violation.toString(),
                             "published_ms",
-                            run.log.millis(violation.publishedNanos())));
+                            scene.log.millis(violation.publishedNanos())));
         }
         publishers.describeAfterFaults(report);
     }
@@ -156,11 +156,11 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
     private void describeKills(SharedGroup group, Map<String, Object> row, Report report) {
         List<Long> times = new ArrayList<>();
         int late = 0;
-        for (InjectedFault kill : run.faults) {
+        for (InjectedFault kill : scene.faults) {
             long from = kill.begun - CALM_NANOS;
             long due = kill.begun + TAKEOVER_NANOS;
             boolean excused = group.wasAbandoned(from, due)
-                    || run.faults.stream().anyMatch(other -> !other.equals(kill) && other.touches(from, due));
+                    || scene.faults.stream().anyMatch(other -> !other.equals(kill) && other.touches(from, due));
             if (kill.fault.kind() == Fault.Kind.KILL && kill.isOfGateways() && !excused) {
                 Long first = group.checker.firstArrivalOfNewerThan(kill.begun);
                 times.add(first == null ? RecoveryTimes.NEVER : TimeUnit.NANOSECONDS.toMillis(first - kill.begun));

@@ -21,7 +21,7 @@ final class SharedMember implements SessionClient.Listener {
     private static final int RETRY_MILLIS = 1_000;
     private static final int NOT_ANSWERED = -1;
 
-    private final FaultRun run;
+    private final Scene scene;
     private final SharedGroup.Kind kind;
     private final SharedGroupChecker checker;
     private final String clientId;
@@ -33,20 +33,20 @@ final class SharedMember implements SessionClient.Listener {
 
     /** On the thread of the run. */
     SharedMember(
-            FaultRun run,
+            Scene scene,
             SharedGroup.Kind kind,
             SharedGroupChecker checker,
             Connect connect,
             Supplier<Connect> connects) {
-        this.run = run;
+        this.scene = scene;
         this.kind = kind;
         this.checker = checker;
         this.clientId = connect.clientId();
         this.clean = connect.clean();
         this.session = new SessionChecker(clientId, clean);
-        this.attempts = new AtomicInteger(run.between(0, run.gateways.size()));
-        this.client = new MqttClient(run.gateways, 0, attempts::incrementAndGet, connects, 1, this)
-                .handlingFor(run.between(0, MOST_HANDLING_MILLIS));
+        this.attempts = new AtomicInteger(scene.between(0, scene.gateways.size()));
+        this.client = new MqttClient(scene.gateways, 0, attempts::incrementAndGet, connects, 1, this)
+                .handlingFor(scene.between(0, MOST_HANDLING_MILLIS));
         client.subscribe(kind.subscription(), kind.qos());
     }
 
@@ -79,8 +79,8 @@ final class SharedMember implements SessionClient.Listener {
     }
 
     private void log(String event, String name, Object value) {
-        int gateway = 1 + attempts.get() % run.gateways.size();
-        run.log.event(event, "client", clientId, "gateway", gateway, name, value);
+        int gateway = 1 + attempts.get() % scene.gateways.size();
+        scene.log.event(event, "client", clientId, "gateway", gateway, name, value);
     }
 
     @Override
@@ -107,10 +107,10 @@ final class SharedMember implements SessionClient.Listener {
     @Override
     public void subscribed(String filter, int code) {
         granted = code;
-        session.subscribed(filter, run.mayRefuse() ? 0 : code);
+        session.subscribed(filter, scene.mayRefuse() ? 0 : code);
         log(isRefused() ? "refused" : "subscribed", "code", code);
         if (isRefused()) {
-            run.later(RETRY_MILLIS, this::subscribeIfRefused);
+            scene.later(RETRY_MILLIS, this::subscribeIfRefused);
         }
     }
 
@@ -122,8 +122,8 @@ final class SharedMember implements SessionClient.Listener {
             return;
         }
         Stamp stamp = Stamp.read(payload);
-        if (run.logMessages) {
-            run.log.event(
+        if (scene.logMessages) {
+            scene.log.event(
                     "delivered", "client", clientId, "flow", stamp.flow(), "sequence", stamp.sequence(), "dup", dup);
         }
         checker.received(clientId, packetId, dup, stamp.flow(), stamp.sequence(), System.nanoTime());

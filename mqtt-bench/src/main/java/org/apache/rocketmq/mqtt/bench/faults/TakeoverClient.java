@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.faults;
 
+import org.apache.rocketmq.mqtt.bench.load.LoadClients;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connection;
 import org.jspecify.annotations.Nullable;
@@ -13,21 +14,24 @@ final class TakeoverClient {
     private static final int PING_MILLIS = 500;
     private static final int RETRY_MILLIS = 300;
 
-    private final FaultRun run;
+    private final Scene scene;
+    private final TakeoverChecker takeovers;
     private final Connect connect;
     private int gateway;
 
-    TakeoverClient(FaultRun run, int number) {
-        this.run = run;
-        this.connect = run.gateways.connect(run.clients.clientId("takeover-" + number), 0, number % 2 == 0);
+    TakeoverClient(Scene scene, LoadClients clients, TakeoverChecker takeovers, int number) {
+        this.scene = scene;
+        this.takeovers = takeovers;
+        this.connect = scene.gateways.connect(clients.clientId("takeover-" + number), 0, number % 2 == 0);
         this.gateway = number;
     }
 
     /** The next move begins only when this one is accepted or has failed. */
     void move() {
-        gateway = (gateway + 1) % run.gateways.size();
-        Connect chosen = run.inAnyVersion(connect);
-        Connection.open(run.gateways, gateway, gateway, chosen, new Stay("gateway-" + (gateway + 1), chosen.isMqtt5()));
+        gateway = (gateway + 1) % scene.gateways.size();
+        Connect chosen = scene.inAnyVersion(connect);
+        Connection.open(
+                scene.gateways, gateway, gateway, chosen, new Stay("gateway-" + (gateway + 1), chosen.isMqtt5()));
     }
 
     private final class Stay implements Connection.Listener {
@@ -43,17 +47,17 @@ final class TakeoverClient {
 
         @Override
         public void accepted(Connection connection, boolean sessionPresent) {
-            checked = run.takeovers.accepted(connect.clientId(), at, System.nanoTime());
-            run.log.event("connected", "client", connect.clientId(), "gateway", at, "mqtt", mqtt5 ? "5.0" : "3.1.1");
-            run.later(PING_MILLIS, () -> ping(connection));
+            checked = takeovers.accepted(connect.clientId(), at, System.nanoTime());
+            scene.log.event("connected", "client", connect.clientId(), "gateway", at, "mqtt", mqtt5 ? "5.0" : "3.1.1");
+            scene.later(PING_MILLIS, () -> ping(connection));
             // the random number is taken on the thread of the run
-            run.later(0, () -> run.later(run.between(4_000, 7_000), TakeoverClient.this::move));
+            scene.later(0, () -> scene.later(scene.between(4_000, 7_000), TakeoverClient.this::move));
         }
 
         private void ping(Connection connection) {
             if (!over) {
                 connection.ping();
-                run.later(PING_MILLIS, () -> ping(connection));
+                scene.later(PING_MILLIS, () -> ping(connection));
             }
         }
 
@@ -61,13 +65,13 @@ final class TakeoverClient {
         public void answered(long asked) {
             TakeoverChecker.Connection known = checked;
             if (known != null) {
-                run.takeovers.answered(known, asked);
+                takeovers.answered(known, asked);
             }
         }
 
         @Override
         public void violated(String how) {
-            run.violations.add(connect.clientId() + " at " + at + ": " + how);
+            scene.violations.add(connect.clientId() + " at " + at + ": " + how);
         }
 
         @Override
@@ -75,12 +79,12 @@ final class TakeoverClient {
             over = true;
             TakeoverChecker.Connection known = checked;
             if (known == null) {
-                run.later(RETRY_MILLIS, TakeoverClient.this::move);
+                scene.later(RETRY_MILLIS, TakeoverClient.this::move);
             } else {
-                run.log.event("closed", "client", connect.clientId(), "gateway", at, "reason", reason);
-                run.takeovers.ended(known, System.nanoTime());
+                scene.log.event("closed", "client", connect.clientId(), "gateway", at, "reason", reason);
+                takeovers.ended(known, System.nanoTime());
                 if (mqtt5 && !reason.equals(Connection.TAKEN_OVER)) {
-                    run.takeovers.endedWithoutReason(known);
+                    takeovers.endedWithoutReason(known);
                 }
             }
         }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.faults.WillChecker.End;
+import org.apache.rocketmq.mqtt.bench.load.LoadClients;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connection;
 import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
@@ -13,7 +14,7 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
  *
  * @param flow the flow of its wills
  */
-record WillClient(FaultRun run, int flow) {
+record WillClient(Scene scene, LoadClients clients, WillChecker wills, int flow) {
     private static final int PAUSE_MILLIS = 300;
     private static final int WAIT_MILLIS = 3_000;
 
@@ -21,21 +22,21 @@ record WillClient(FaultRun run, int flow) {
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     void connect() {
-        int gateway = run.between(1, run.gateways.size());
-        Publish message = run.clients.next(flow, System.nanoTime());
+        int gateway = scene.between(1, scene.gateways.size());
+        Publish message = clients.next(flow, System.nanoTime());
         String clientId =
-                run.clients.clientId("will-" + flow + "-" + message.stamp().sequence());
-        Connect connect = run.inAnyVersion(new Connect(clientId, "", "", FaultRun.KEEP_ALIVE_SECONDS, true, message));
-        Life life = new Life(connect, run.wills.attempt(message.stamp(), gateway));
-        Connection.open(run.gateways, flow, gateway - 1, connect, life);
+                clients.clientId("will-" + flow + "-" + message.stamp().sequence());
+        Connect connect = scene.inAnyVersion(new Connect(clientId, "", "", Scene.KEEP_ALIVE_SECONDS, true, message));
+        Life life = new Life(connect, wills.attempt(message.stamp(), gateway));
+        Connection.open(scene.gateways, flow, gateway - 1, connect, life);
     }
 
     /** One connection. */
     private final class Life implements Connection.Listener {
         private final Connect connect;
         private final WillChecker.Will will;
-        private final int millis = run.between(1_000, 8_000);
-        private final boolean withDisconnect = run.between(0, 1) == 0;
+        private final int millis = scene.between(1_000, 8_000);
+        private final boolean withDisconnect = scene.between(0, 1) == 0;
         private volatile long accepted;
         private volatile long disconnected;
 
@@ -48,8 +49,8 @@ record WillClient(FaultRun run, int flow) {
         public void accepted(Connection connection, boolean sessionPresent) {
             accepted = System.nanoTime();
             String clientId = connect.clientId();
-            run.log.event("connected", "client", clientId, "gateway", will.gateway, "mqtt", connect.version());
-            run.later(millis, () -> {
+            scene.log.event("connected", "client", clientId, "gateway", will.gateway, "mqtt", connect.version());
+            scene.later(millis, () -> {
                 if (withDisconnect) {
                     disconnected = System.nanoTime();
                     connection.disconnect(WAIT_MILLIS);
@@ -61,17 +62,17 @@ record WillClient(FaultRun run, int flow) {
 
         @Override
         public void violated(String how) {
-            run.violations.add(connect.clientId() + ": " + how);
+            scene.violations.add(connect.clientId() + ": " + how);
         }
 
         @Override
         public void ended(boolean byServer, String reason) {
             long now = System.nanoTime();
             End end = end(byServer, now);
-            run.wills.ended(will, end, accepted, now);
+            wills.ended(will, end, accepted, now);
             String clientId = connect.clientId();
-            run.log.event("ended", "client", clientId, "how", end.name(), "by_server", byServer, "reason", reason);
-            run.later(PAUSE_MILLIS, WillClient.this::connect);
+            scene.log.event("ended", "client", clientId, "how", end.name(), "by_server", byServer, "reason", reason);
+            scene.later(PAUSE_MILLIS, WillClient.this::connect);
         }
 
         /** The server has read the DISCONNECT if it closed the connection and there was no fault that could have. */
@@ -82,7 +83,7 @@ record WillClient(FaultRun run, int flow) {
             if (disconnected == 0) {
                 return End.DIED;
             }
-            boolean sure = byServer && !run.hadFault(disconnected - CALM_NANOS, now);
+            boolean sure = byServer && !scene.hadFault(disconnected - CALM_NANOS, now);
             return sure ? End.DISCONNECTED : End.UNKNOWN;
         }
     }

@@ -59,7 +59,7 @@ class SharedGroupsTest {
     void aMemberReportsWhatItReceivesAndCompletes() {
         SharedGroup group = run.groups.groups.get(0);
         Connect connect = servers.connect("m", 0, true);
-        SharedMember member = new SharedMember(run, group.kind, group.checker, connect, () -> connect);
+        SharedMember member = new SharedMember(run.scene, group.kind, group.checker, connect, () -> connect);
         run.groups.message("", "published", new Stamp(1, 0, 0, 0));
         run.groups.message("p0", "acknowledged", new Stamp(1, 0, 0, 0));
         member.connected(false);
@@ -77,7 +77,7 @@ class SharedGroupsTest {
     void aMemberReportsAWrongQosAndARefusedSubscription() {
         SharedGroup group = run.groups.groups.get(1);
         Connect connect = servers.connect("m", 0, false);
-        SharedMember member = new SharedMember(run, group.kind, group.checker, connect, () -> connect);
+        SharedMember member = new SharedMember(run.scene, group.kind, group.checker, connect, () -> connect);
         member.received(5, 1, false, false, message(0, 0));
         assertThat(member.isSubscribed()).isFalse();
         member.subscribed(group.kind.subscription(), 2);
@@ -95,7 +95,7 @@ class SharedGroupsTest {
         Fault fault = new Fault(1, 0, 0, Fault.Kind.KILL, "gateway-1", 0, 0);
         InjectedFault kill = new InjectedFault(fault, "gateway-1", KILLED);
         kill.healed = KILLED;
-        run.faults.add(kill);
+        run.scene.faults.add(kill);
         for (SharedGroup group : run.groups.groups) {
             group.checker.published(0, 0, KILLED + TimeUnit.SECONDS.toNanos(1));
             group.checker.received("m", 1, false, 0, 0, KILLED + TimeUnit.SECONDS.toNanos(seconds));
@@ -113,7 +113,7 @@ class SharedGroupsTest {
         killAndReceiveAfter(12);
         assertThat(report()).contains("FAULT: 1 kills of a gateway after which group ordered got nothing for too long");
         Fault other = new Fault(2, 0, 0, Fault.Kind.PAUSE, "meta-leader", 0, 0);
-        run.faults.add(new InjectedFault(other, "meta-1", KILLED + 1));
+        run.scene.faults.add(new InjectedFault(other, "meta-1", KILLED + 1));
         assertThat(report()).endsWith("\nok\n");
     }
 }
