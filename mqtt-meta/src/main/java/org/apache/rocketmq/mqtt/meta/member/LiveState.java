@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.apache.ratis.util.FileUtils;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -115,6 +116,12 @@ final class LiveState {
             throw new IllegalStateException("the state is closed: " + directory);
         }
         return open;
+    }
+
+    /** The time of the last applied entry; empty while a snapshot replaces the state. */
+    OptionalLong clockMillis() {
+        MetaState open = state;
+        return open == null ? OptionalLong.empty() : OptionalLong.of(open.clockMillis());
     }
 
     /** @throws GatewayException of category RETRY if the state is closed */

@@ -145,7 +145,7 @@ public final class MetaMember implements AutoCloseable {
             times.observe(clockMillis());
         } else {
             boolean hasCaughtUp = hasCaughtUp(); // first, so that the time is not that of an earlier entry
-            times.follow(machine.stateMillis(), hasCaughtUp);
+            machine.stateMillis().ifPresentOrElse(millis -> times.follow(millis, hasCaughtUp), times::pause);
         }
     }
 

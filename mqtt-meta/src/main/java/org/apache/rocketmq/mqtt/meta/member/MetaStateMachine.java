@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -136,9 +137,9 @@ final class MetaStateMachine extends BaseStateMachine {
         return leadership.clockMillis(live.state().clockMillis());
     }
 
-    /** The time of the last applied entry. */
-    long stateMillis() {
-        return live.state().clockMillis();
+    /** See {@link LiveState#clockMillis}. */
+    OptionalLong stateMillis() {
+        return live.clockMillis();
     }
 
     boolean isAnythingDue() {
