@@ -258,9 +258,12 @@ final class PublisherOrderTest {
             assertThat(results.get(1)).failsWithin(20, SECONDS);
             done(results.get(2).exceptionally(fault -> null));
             assertThat(references()).isZero();
-            for (int attempt = 0; attempt < 2; attempt++) {
-                done(Stages.all(List.of(publishOnce(2, true, () -> true), publishOnce(3, true, () -> true))));
-            }
+            Supplier<CompletionStage<Void>> again =
+                    () -> Stages.all(List.of(publishOnce(2, true, () -> true), publishOnce(3, true, () -> true)));
+            // Until the failed burst has ended, the publisher's messages fail with it, and a client sends them once
+            // more.
+            await().atMost(20, SECONDS).until(() -> done(again.get().handle((stored, fault) -> fault == null)));
+            done(again.get());
             done(publish(4));
             awaitPayloads(subscriber, numbers(5));
         }

@@ -62,7 +62,7 @@ public final class MessageProperties {
     static final String REFERENCE_SIZE = "mqttReferenceSize";
 
     /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
-    static final String EARLIER = "mqttEarlier";
+    public static final String EARLIER = "mqttEarlier";
 
     /** In a client's retry queue: how often the message was sent to the client before. */
     public static final String ATTEMPTS = "retryTimes";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -32,10 +33,12 @@ final class NoticeBatcher {
     private final Map<ArrivalNotice.Key, ArrivalNotice> waiting = new LinkedHashMap<>();
     private long waitingBytes;
     private long stream = ThreadLocalRandom.current().nextLong();
-    /** Complete when the running request, and the one for the notices that wait, have ended. Null unless asked for. */
-    private @Nullable CompletableFuture<Void> runningEnded;
+    /** In the order of their numbers. */
+    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>(2);
 
-    private @Nullable CompletableFuture<Void> waitingEnded;
+    /** Notices that were put into requests so far. */
+    private long taken;
+
     private boolean lastFailed;
     private boolean requesting;
     private boolean closed;
@@ -89,13 +92,15 @@ final class NoticeBatcher {
         if (!requesting || lastFailed) {
             return null;
         }
-        if (waiting.isEmpty()) {
-            runningEnded = runningEnded == null ? new CompletableFuture<>() : runningEnded;
-            return runningEnded;
+        long notices = taken + waiting.size();
+        if (waiters.isEmpty() || waiters.getLast().notices < notices) {
+            waiters.addLast(new Waiter(notices, new CompletableFuture<>()));
         }
-        waitingEnded = waitingEnded == null ? new CompletableFuture<>() : waitingEnded;
-        return waitingEnded;
+        return waiters.getLast().answered;
     }
+
+    /** @param notices waits until so many are answered, counted from the first request on */
+    private record Waiter(long notices, CompletableFuture<Void> answered) {}
 
     private void send(MessageNotices batch) {
         CompletionStage<Void> unused = CompletableFuture.completedFuture(batch)
@@ -109,17 +114,12 @@ final class NoticeBatcher {
                     List<CompletableFuture<Void>> ended = new ArrayList<>(2);
                     synchronized (this) {
                         lastFailed = fault != null;
+                        long answered = taken;
                         next = takeBatch();
-                        if (runningEnded != null) {
-                            ended.add(runningEnded);
+                        while (!waiters.isEmpty()
+                                && (lastFailed || next == null || waiters.getFirst().notices <= answered)) {
+                            ended.add(waiters.removeFirst().answered);
                         }
-                        runningEnded = null;
-                        if (waitingEnded != null && (next == null || lastFailed)) {
-                            ended.add(waitingEnded);
-                        } else {
-                            runningEnded = waitingEnded; // the rare notices beyond one request are not waited for
-                        }
-                        waitingEnded = null;
                     }
                     ended.forEach(each -> each.complete(null));
                     if (next != null) {
@@ -140,6 +140,7 @@ final class NoticeBatcher {
             oldest.remove();
         }
         waitingBytes -= bytes;
+        taken += batch.size();
         requesting = !batch.isEmpty();
         return batch.isEmpty() ? null : new MessageNotices(stream, batch);
     }

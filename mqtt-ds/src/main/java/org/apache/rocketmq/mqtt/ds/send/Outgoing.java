@@ -139,6 +139,11 @@ final class Outgoing {
         mayHaveCopy = true;
     }
 
+    /** Whether subscribers must learn from the stored message which others they get before it. */
+    boolean namesEarlierMessages() {
+        return properties.containsKey(MessageProperties.EARLIER);
+    }
+
     /** Whether a broker may have the message twice. */
     boolean mayHaveCopy() {
         return mayHaveCopy;

@@ -103,7 +103,9 @@ record Senders(
         }
         return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {
             // A subscriber could get an earlier copy after later messages.
-            boolean mustBeRead = send.outgoing().mayHaveCopy() || publication.hasCopies();
+            boolean mustBeRead = send.outgoing().mayHaveCopy()
+                    || publication.hasCopies()
+                    || send.outgoing().namesEarlierMessages();
             Content content = contentOf(publication, mustBeRead ? null : stored, Content.WHOLE);
             if (fault == null) {
                 announce(send.queues(), stored.broker(), stored.position(), content);
@@ -117,7 +119,8 @@ record Senders(
     void announcePart(Publication publication, int number, Outgoing reference, Stored stored) {
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
-        Content content = contentOf(publication, reference.mayHaveCopy() ? null : stored, number);
+        boolean mustBeRead = reference.mayHaveCopy() || reference.namesEarlierMessages();
+        Content content = contentOf(publication, mustBeRead ? null : stored, number);
         announce(publication.queues(), stored.broker(), position, content);
     }
 

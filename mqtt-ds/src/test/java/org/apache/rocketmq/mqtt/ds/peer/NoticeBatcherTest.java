@@ -32,6 +32,22 @@ final class NoticeBatcherTest {
             fallback::add);
 
     @Test
+    void aPublisherWaitsForAllItsNoticesIfTheyNeedSeveralRequests() {
+        for (int i = 0; i < 1_500; i++) {
+            batcher.offer(notice("q" + i, i));
+        }
+        CompletionStage<Void> known = batcher.whenAnswered();
+
+        answers.get(0).complete(null);
+        answers.get(1).complete(null);
+        batcher.offer(notice("later", 2_000));
+        assertThat(known).isNotDone();
+
+        answers.get(2).complete(null);
+        assertThat(known).isCompleted();
+    }
+
+    @Test
     void mergesNoticesDuringARequestIntoTheNextOne() {
         batcher.offer(notice("a", 1));
         batcher.offer(notice("a", 2));
