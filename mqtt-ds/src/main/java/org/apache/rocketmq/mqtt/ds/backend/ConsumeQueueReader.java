@@ -3,10 +3,10 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -30,8 +30,7 @@ final class ConsumeQueueReader {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumeQueueReader.class);
     private static final int MAX_MESSAGES_PER_PULL = 32;
     private static final long UNKNOWN = -1;
-    private static final long FIRST_PAUSE_MILLIS = 100;
-    private static final long LONGEST_PAUSE_MILLIS = 5_000;
+    private static final Backoff RETRIES = new Backoff(100, 5_000);
 
     /**
      * Without a filter, a broker answers a pull for almost each message of a device, which costs as much as storing it.
@@ -52,7 +51,7 @@ final class ConsumeQueueReader {
     private long offset = UNKNOWN;
     private long generationBase; // Broker.counted(0) in the log generation of the offset
     private long againUntil; // messages before this offset may have been handled
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int failures;
     private boolean warned;
     private long ownMessagesInARow;
     private boolean letsGather;
@@ -150,7 +149,7 @@ final class ConsumeQueueReader {
         if (next == offset && !isNothingNew) {
             throw new GatewayException(Category.RETRY, queue.broker() + " returned no messages and no next offset");
         }
-        pauseMillis = FIRST_PAUSE_MILLIS;
+        failures = 0;
         warned = false;
         List<MessageExt> messages = response.messages();
         if (messages.isEmpty()) {
@@ -202,7 +201,7 @@ final class ConsumeQueueReader {
 
     /** Errors of the JVM are not: another node may handle the message. */
     private static boolean isPermanent(Throwable fault) {
-        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        Throwable cause = Stages.causeOf(fault);
         return cause instanceof GatewayException known
                 ? known.category() != Category.RETRY && known.category() != Category.UNWANTED
                 : cause instanceof Exception;
@@ -210,14 +209,13 @@ final class ConsumeQueueReader {
 
     private @Nullable Void pauseAfter(Throwable fault) {
         context.pullTerms().failures().increment();
-        if (pauseMillis == LONGEST_PAUSE_MILLIS
+        if (RETRIES.pauseMillis(failures) == RETRIES.longestMillis()
                 && !warned
                 && context.pullTerms().warnings().isDue(queue.broker())) {
             warned = true;
             LOG.warn("messages of backend services in {} are not read: {}", queue, fault.toString());
         }
-        context.scheduler().after(pauseMillis, this::step);
-        pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+        context.scheduler().after(RETRIES.pauseMillis(failures++), this::step);
         return null;
     }
 

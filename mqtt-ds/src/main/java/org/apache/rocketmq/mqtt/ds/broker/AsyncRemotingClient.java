@@ -8,7 +8,6 @@ import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -16,6 +15,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -173,16 +173,12 @@ final class AsyncRemotingClient implements AutoCloseable {
     }
 
     private static boolean isTimeout(Throwable fault) {
-        Throwable cause = unwrapped(fault);
+        Throwable cause = Stages.causeOf(fault);
         return cause instanceof RemotingTimeoutException || cause instanceof TimeoutException;
     }
 
     private static boolean isUnconnected(Throwable fault) {
-        return unwrapped(fault) instanceof RemotingConnectException;
-    }
-
-    private static Throwable unwrapped(Throwable fault) {
-        return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        return Stages.causeOf(fault) instanceof RemotingConnectException;
     }
 
     static GatewayException notSent(String why) {
@@ -203,7 +199,7 @@ final class AsyncRemotingClient implements AutoCloseable {
 
     private static @Nullable Throwable causeOf(Throwable fault) {
         Throwable cause = GatewayException.of(fault).getCause();
-        return cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+        return cause == null ? null : Stages.causeOf(cause);
     }
 
     /** The exception for an error response; its category says if a retry can help. For sends see {@link SendResult}. */

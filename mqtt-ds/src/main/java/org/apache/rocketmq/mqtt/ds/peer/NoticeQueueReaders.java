@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -93,8 +94,7 @@ public final class NoticeQueueReaders implements AutoCloseable {
         private static final Logger LOG = LoggerFactory.getLogger(NoticeQueueReaders.class);
         private static final int MAX_MESSAGES_PER_PULL = 32;
         private static final long UNKNOWN = -1;
-        private static final long FIRST_PAUSE_MILLIS = 100;
-        private static final long LONGEST_PAUSE_MILLIS = 5_000;
+        private static final Backoff RETRIES = new Backoff(100, 5_000);
 
         private final QueueAddress queue;
         private final ConsumeQueue source;
@@ -103,7 +103,7 @@ public final class NoticeQueueReaders implements AutoCloseable {
         private final Runnable onInvalid;
         private volatile boolean closed;
         private long offset = UNKNOWN;
-        private long pauseMillis = FIRST_PAUSE_MILLIS;
+        private int failures;
 
         /** @param onInvalid is called for each message that cannot be handled */
         Reader(
@@ -142,7 +142,7 @@ public final class NoticeQueueReaders implements AutoCloseable {
             if (!isNothingNew && response.next() == offset) {
                 throw new GatewayException(Category.RETRY, queue.broker() + " returned no messages and no next offset");
             }
-            pauseMillis = FIRST_PAUSE_MILLIS;
+            failures = 0;
             response.messages().forEach(this::handle);
             if (!isNothingNew) {
                 offset = response.next();
@@ -166,9 +166,9 @@ public final class NoticeQueueReaders implements AutoCloseable {
         }
 
         private @Nullable Void pauseAfter(Throwable fault) {
-            LOG.debug("queue={} pull failed, retry in {} ms: {}", queue, pauseMillis, fault.toString());
-            scheduler.after(pauseMillis, this::step);
-            pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+            LOG.debug(
+                    "queue={} pull failed, retry in {} ms: {}", queue, RETRIES.pauseMillis(failures), fault.toString());
+            scheduler.after(RETRIES.pauseMillis(failures++), this::step);
             return null;
         }
 

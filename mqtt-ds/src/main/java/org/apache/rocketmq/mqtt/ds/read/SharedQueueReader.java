@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -39,8 +40,7 @@ final class SharedQueueReader implements SharedQueue {
     /** Between pulls, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
 
-    private static final long FIRST_PAUSE_MILLIS = 50;
-    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+    private static final Backoff RETRIES = new Backoff(50, 1_000);
 
     private final SubscribedQueue queue;
     private final QueueReader reader;
@@ -54,7 +54,7 @@ final class SharedQueueReader implements SharedQueue {
     private volatile boolean checking; // pulls are not held: the queue may well be empty
 
     // Owned by the reading thread:
-    private long pauseMillis = FIRST_PAUSE_MILLIS;
+    private int failures;
     private int emptyPulls;
 
     /** @param earliest log position; no subscriber needs earlier messages */
@@ -307,7 +307,7 @@ final class SharedQueueReader implements SharedQueue {
         }
         PullResponse response = result.response();
         if (response.outcome() != PullResponse.Outcome.NOTHING_MATCHED) {
-            pauseMillis = FIRST_PAUSE_MILLIS;
+            failures = 0;
         }
         if (response.outcome() != PullResponse.Outcome.NOTHING_NEW) {
             emptyPulls = 0;
@@ -435,9 +435,12 @@ final class SharedQueueReader implements SharedQueue {
     private @Nullable Void pauseAfter(Throwable fault) {
         context.meters().pullFailures.increment();
         LOG.debug(
-                "queue={} broker={} pull failed, retry in {} ms: {}", name(), broker(), pauseMillis, fault.toString());
-        context.scheduler().after(pauseMillis, this::step);
-        pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+                "queue={} broker={} pull failed, retry in {} ms: {}",
+                name(),
+                broker(),
+                RETRIES.pauseMillis(failures),
+                fault.toString());
+        context.scheduler().after(RETRIES.pauseMillis(failures++), this::step);
         return null;
     }
 

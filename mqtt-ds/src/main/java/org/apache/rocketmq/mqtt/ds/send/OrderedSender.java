@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -27,8 +28,7 @@ import org.slf4j.LoggerFactory;
 final class OrderedSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
-    private static final long FIRST_PAUSE_MILLIS = 20;
-    private static final long LONGEST_PAUSE_MILLIS = 1_000;
+    private static final Backoff RETRIES = new Backoff(20, 1_000);
 
     private static final int MOST_IN_FLIGHT = 64;
     private static final long MOST_BYTES_IN_FLIGHT = 1 << 16;
@@ -38,7 +38,7 @@ final class OrderedSender {
     private final SendAttempts attempts;
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
     private boolean ended;
-    private long pauseMillis = FIRST_PAUSE_MILLIS; // owned by the thread that sends the oldest message
+    private int failures; // owned by the thread that sends the oldest message
 
     /** Messages with the same key stay in order. Copies for backend services have no publisher. */
     record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
@@ -210,7 +210,7 @@ final class OrderedSender {
 
     private void onResults(Flight flight) {
         if (flight.done > 0) {
-            pauseMillis = FIRST_PAUSE_MILLIS;
+            failures = 0;
         }
         Outgoing next = removeAndPeek(flight.messages.subList(0, flight.done));
         if (next != null && flight.failure != null) {
@@ -230,8 +230,7 @@ final class OrderedSender {
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]
         } else if (retry && !message.isLate()) {
-            context.scheduler().after(pauseMillis, () -> sendFrom(message));
-            pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+            context.scheduler().after(RETRIES.pauseMillis(failures++), () -> sendFrom(message));
         } else {
             drop(message, retry, fault);
         }
