@@ -122,7 +122,7 @@ final class TestGateways implements AutoCloseable {
         return metadata;
     }
 
-    /** Closes all nodes at the same time, since RocketMQ's client waits three seconds in its close. */
+    /** Closes all nodes at the same time, since each may wait for its brokers. */
     @Override
     public void close() {
         CompletableFuture<?>[] closing = gateways.values().stream()

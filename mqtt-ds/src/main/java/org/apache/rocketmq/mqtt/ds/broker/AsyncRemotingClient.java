@@ -88,7 +88,7 @@ final class AsyncRemotingClient implements AutoCloseable {
             access.tls().configureClient();
             this.client = new TlsRemotingClient(config, listener, access.tls());
         } else {
-            this.client = new NettyRemotingClient(config, listener);
+            this.client = new QuickClosingClient(config, listener);
         }
         client.setCallbackExecutor(MoreExecutors.newDirectExecutorService());
         client.updateNameServerAddressList(new ArrayList<>(nameServers)); // the client shuffles the list
@@ -234,7 +234,6 @@ final class AsyncRemotingClient implements AutoCloseable {
         return RemotingSerializable.decode(response.getBody(), type);
     }
 
-    /** Takes up to three seconds: RocketMQ's client waits before it closes. */
     @Override
     public void close() {
         isClosed = true;

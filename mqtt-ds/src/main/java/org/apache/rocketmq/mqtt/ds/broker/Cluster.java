@@ -277,12 +277,8 @@ public final class Cluster implements AutoCloseable {
         }
         unavailable.close();
         commitLogs.close();
-        commitLogs.save();
-        // Each close takes up to three seconds.
-        Stages.all(Stream.of(pulls, sends, names)
-                        .map(client -> CompletableFuture.runAsync(client::close))
-                        .toList())
-                .toCompletableFuture()
-                .join();
+        pulls.close();
+        sends.close();
+        names.close();
     }
 }

@@ -29,7 +29,6 @@ public final class ClusterInspection implements AutoCloseable {
         return new TrialCalls(client);
     }
 
-    /** Takes up to three seconds. */
     @Override
     public void close() {
         client.close();

@@ -32,6 +32,7 @@ public final class CommitLogTracker {
     private static final long LONGEST_WAIT_MILLIS = 500;
 
     private static final long RETRY_MILLIS = 100;
+    private static final long LAST_SAVE_MILLIS = 3_000;
 
     /** Shorter than the time-out for brokers: without the metadata, this node uses the state that it knows. */
     private static final long METADATA_TIMEOUT_MILLIS = 700;
@@ -292,17 +293,22 @@ public final class CommitLogTracker {
     }
 
     void save() {
-        CompletionStage<Void> unused = store.save(brokers.all())
-                .thenCompose(this::adopt)
-                .whenComplete((done, fault) -> {
-                    if (fault != null) {
-                        LOG.warn("the state of the commit logs cannot be stored: {}", fault.toString());
-                    }
-                });
+        CompletionStage<Void> unused = write();
     }
 
-    /** Does not read the metadata from now on, since it is closed next. */
+    /** Never fails. */
+    private CompletionStage<Void> write() {
+        return store.save(brokers.all()).thenCompose(this::adopt).exceptionally(fault -> {
+            LOG.warn("the state of the commit logs cannot be stored: {}", fault.toString());
+            return null;
+        });
+    }
+
+    /** Waits a short time for a last save. Does not read the metadata from now on, since it is closed next. */
     void close() {
         closed = true;
+        write().toCompletableFuture()
+                .completeOnTimeout(null, LAST_SAVE_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

@@ -9,10 +9,9 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.remoting.ChannelEventListener;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
-import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
 
 /** RocketMQ's client with TLS. It accepts any server that has a certificate from a trusted authority. */
-final class TlsRemotingClient extends NettyRemotingClient {
+final class TlsRemotingClient extends QuickClosingClient {
 
     /** @throws GatewayException FATAL, if a file cannot be read */
     TlsRemotingClient(NettyClientConfig config, ChannelEventListener listener, ClusterAccess.Tls tls) {
