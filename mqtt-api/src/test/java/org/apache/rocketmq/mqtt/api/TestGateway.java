@@ -6,6 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
@@ -65,6 +67,7 @@ final class TestGateway implements AutoCloseable {
     final Traces traces;
     final Api api;
     private final Channel server;
+    private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
     final Tokens tokens;
     final Bans bans;
     final FakeClients clients;
@@ -91,6 +94,7 @@ final class TestGateway implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        connections.add(channel);
                         api.addTo(channel.pipeline());
                     }
                 })
@@ -196,6 +200,7 @@ final class TestGateway implements AutoCloseable {
             return;
         }
         server.close().syncUninterruptibly();
+        connections.close().syncUninterruptibly(); // a loop that ends without a quiet period may leave them open
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         api.close();
     }
