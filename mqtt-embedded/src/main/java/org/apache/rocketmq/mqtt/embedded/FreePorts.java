@@ -15,7 +15,9 @@ public final class FreePorts {
 
     private static final int LEAST = 11_000;
     private static final int BLOCK = 200;
-    private static final int BLOCKS = 100;
+
+    /** They end below the fixed ports of the stored metadata in the tests of mqtt-meta. */
+    private static final int BLOCKS = 35;
 
     /** Stays open until the JVM ends. */
     private static final ServerSocket RESERVATION = reserveBlock();

@@ -2,17 +2,21 @@
 package org.apache.rocketmq.mqtt.meta;
 
 import java.io.IOException;
-import java.net.InetAddress;
+import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -27,6 +31,10 @@ final class Cluster implements AutoCloseable {
 
     /** The resource lock of tests with several members, which must not run in parallel. */
     static final String OF_MEMBERS = "a cluster of members";
+
+    private static final int FIRST_PORT = 32_000;
+    private static final int PORTS = 768;
+    private static int nextPort = new Random().nextInt(PORTS); // guarded by the class
 
     private final Path directory;
     private final MetaSettings.Timing timing;
@@ -53,17 +61,36 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    static List<String> freeAddresses(int count) throws IOException {
+    /** The system never chooses these ports itself, so that no other test gets one while its member is down. */
+    static synchronized List<String> freeAddresses(int count) throws IOException {
         List<String> free = new ArrayList<>();
-        List<ServerSocket> held = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : held) {
-            free.add("127.0.0.1:" + socket.getLocalPort());
-            socket.close();
+        for (int tried = 0; free.size() < count; tried++) {
+            int port = FIRST_PORT + nextPort++ % PORTS;
+            try (ServerSocket probe = new ServerSocket(port)) {
+                free.add("127.0.0.1:" + probe.getLocalPort());
+            } catch (BindException e) {
+                if (tried >= PORTS) {
+                    throw e;
+                }
+            }
         }
         return free;
+    }
+
+    /** Closes them at the same time, because each waits about a second for a thread of Ratis. */
+    static void closeAll(Collection<MetaMember> members) {
+        members.stream()
+                .map(member -> CompletableFuture.runAsync(() -> close(member), task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static void close(MetaMember member) {
+        try {
+            member.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     List<String> addresses() {
@@ -145,9 +172,7 @@ final class Cluster implements AutoCloseable {
         for (Metadata node : nodes) {
             node.close();
         }
-        for (MetaMember member : members.values()) {
-            member.close();
-        }
+        closeAll(members.values());
         scheduler.close();
     }
 }

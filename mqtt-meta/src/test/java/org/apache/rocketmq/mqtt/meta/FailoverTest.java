@@ -4,11 +4,8 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,15 +49,7 @@ final class FailoverTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        List<String> addresses = new ArrayList<>();
-        List<ServerSocket> held = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : held) {
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-            socket.close();
-        }
+        List<String> addresses = Cluster.freeAddresses(3);
         for (String address : addresses) {
             members.put(address, new MemberProcess(address, addresses, directory.resolve(address.replace(':', '_'))));
         }

@@ -79,9 +79,7 @@ final class FormerFolderTest {
             }
             check(node);
         } finally {
-            for (MetaMember member : members) {
-                member.close();
-            }
+            Cluster.closeAll(members);
         }
     }
 

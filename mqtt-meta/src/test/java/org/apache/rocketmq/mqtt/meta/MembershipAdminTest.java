@@ -68,9 +68,7 @@ final class MembershipAdminTest {
         for (Metadata node : nodes) {
             node.close();
         }
-        for (MetaMember member : members.values()) {
-            member.close();
-        }
+        Cluster.closeAll(members.values());
         scheduler.close();
     }
 
