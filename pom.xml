@@ -630,8 +630,11 @@
               <!-- mqtt-cs brings one that fails a class whose buffers leak -->
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled=true</configurationParameters>
             </properties>
-            <!-- Tests are too short for the optimizing compiler. The processes that the scripts start use it. -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
+            <!--
+              Tests are too short for the optimizing compiler and for G1. The processes that the scripts start use both.
+              The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
+            -->
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
           </configuration>
         </plugin>
 
