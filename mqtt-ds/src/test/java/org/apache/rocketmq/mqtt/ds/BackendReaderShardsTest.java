@@ -13,6 +13,7 @@ import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,7 +41,7 @@ final class BackendReaderShardsTest {
     void stop() {
         subscribers.forEach(Subscriber::close);
         gateways.close();
-        service.shutdown();
+        SdkClients.inBackground(service::shutdown);
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -63,7 +64,7 @@ final class DataServerTest {
 
     @AfterAll
     static void stop() {
-        service.shutdown();
+        SdkClients.inBackground(service::shutdown);
         server.close();
         SCHEDULER.close();
     }

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMq;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
@@ -54,8 +55,8 @@ final class DeadLettersTest {
 
     @AfterAll
     static void close() {
-        SERVICE.shutdown();
-        ADMIN.shutdown();
+        SdkClients.inBackground(SERVICE::shutdown);
+        SdkClients.inBackground(ADMIN::shutdown);
         GATEWAYS.close();
     }
 
@@ -138,7 +139,7 @@ final class DeadLettersTest {
                             Objects::nonNull);
             consumer.sendMessageBack(message, -1, sent.getMessageQueue().getBrokerName(), "group-" + topic);
         } finally {
-            consumer.shutdown();
+            SdkClients.inBackground(consumer::shutdown);
         }
     }
 }

@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.ds.event.Events;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
 import org.apache.rocketmq.mqtt.ds.webhook.Receiver;
 import org.apache.rocketmq.mqtt.ds.webhook.WebhookSettings;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
@@ -63,7 +64,7 @@ final class EventPublisherTest {
 
     @AfterAll
     static void close() {
-        ADMIN.shutdown();
+        SdkClients.inBackground(ADMIN::shutdown);
         GATEWAYS.close();
     }
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMq;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
@@ -49,7 +50,7 @@ final class RefusedMessagesTest {
 
     @AfterAll
     static void close() {
-        ADMIN.shutdown();
+        SdkClients.inBackground(ADMIN::shutdown);
         GATEWAYS.close();
     }
 
@@ -121,7 +122,7 @@ final class RefusedMessagesTest {
                     .untilAsserted(() ->
                             assertThat(subscriber.payloads()).containsExactlyInAnyOrder("of a device", "of a service"));
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
             subscriber.close();
         }
     }
@@ -137,7 +138,7 @@ final class RefusedMessagesTest {
             await().atMost(30, SECONDS)
                     .untilAsserted(() -> assertThat(direct.payloads()).containsExactlyInAnyOrder("one", "two"));
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
             direct.close();
         }
     }

@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Test;
@@ -42,8 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Data servers that run one after another with the same metadata: a gateway that restarts. */
-@Execution(ExecutionMode.CONCURRENT)
+/**
+ * Data servers that run one after another with the same metadata: a gateway that restarts. The tests run beside each
+ * other, but the class does not run beside others that use the shared broker.
+ */
 final class RestartTest {
 
     private final String topic = "t" + UUID.randomUUID().toString().replace("-", "");
@@ -58,6 +61,7 @@ final class RestartTest {
     private Path folder;
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void deliversBackendMessagesOfTheDowntimeToResumedSessions() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
@@ -82,6 +86,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void readsATopicCreatedDuringTheDowntimeFromItsStart() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
@@ -101,6 +106,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void doesNotDispatchMessagesAgainAfterACrash() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
@@ -133,6 +139,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void stopsReadingATopicWithoutSubscribers() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
@@ -153,6 +160,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void storesReplacesAndDeletesRetainedMessagesOfAProducerWithoutSubscribers() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);
@@ -169,6 +177,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void continuesAfterTheBrokerDeletedALightQueue() throws Exception {
         DataServer server = server(SharedRocketMq.get().namesrvAddr(), metadata);
         TopicFilter other = new TopicFilter(topic + "/+");
@@ -210,16 +219,18 @@ final class RestartTest {
         admin.setInstanceName("restart");
         admin.start();
         admin.deleteTopicInBroker(Set.of(SharedRocketMq.get().brokerAddr()), queue.value());
-        admin.shutdown();
+        SdkClients.inBackground(admin::shutdown);
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void storesAMessageOnceWhenGatewayAndBrokerWereKilled() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         storesOnceWhenBothAreKilled(broker);
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void findsAStoredMessageWithoutTheKeyIndex() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder, "messageIndexEnable=false"));
         storesOnceWhenBothAreKilled(broker);
@@ -250,6 +261,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void storesConcurrentMessagesOnceWhenTheBrokerIsKilled() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         broker.start();
@@ -273,6 +285,7 @@ final class RestartTest {
     }
 
     @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void deliversAllMessagesOfANewDiskToSessionsWithOldPositions() throws Exception {
         EmbeddedProcess broker = open.add(new EmbeddedProcess(folder));
         broker.start();
@@ -338,7 +351,7 @@ final class RestartTest {
         service.setNamesrvAddr(nameServer);
         service.setSendMsgTimeout(30_000);
         service.start();
-        AutoCloseable end = service::shutdown;
+        AutoCloseable end = () -> SdkClients.inBackground(service::shutdown);
         open.add(end);
         return service;
     }

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMq;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,7 +42,7 @@ final class ServiceRequestTest {
 
     @AfterAll
     static void close() {
-        SERVICE.shutdown();
+        SdkClients.inBackground(SERVICE::shutdown);
         GATEWAYS.close();
     }
 

@@ -23,8 +23,12 @@ public final class EmbeddedProcess implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1:";
     private static final int PORTS_BELOW_BROKER = 2;
 
-    /** For a quick start. */
-    private static final List<String> SHORT_LIVED = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    /** Options for a quick start of any JVM that a test starts: no optimizing compiler, no verification of classes. */
+    public static final List<String> SHORT_LIVED = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private final Path folder;
     private final String nameServer;

@@ -73,7 +73,7 @@ final class EmbeddedRocketMqTest {
             MessageQueue ended = new MessageQueue("RMQ_SYS_TRANS_OP_HALF_TOPIC", rocketMq.brokerName(), 0);
             await().atMost(Duration.ofMinutes(1)).until(() -> producer.maxOffset(ended) > 0);
         } finally {
-            producer.shutdown();
+            SdkClients.inBackground(producer::shutdown);
         }
 
         // One that is busy waits for no time at all, thousands of times a second.

@@ -28,10 +28,8 @@ final class LightQueueClient implements AutoCloseable {
         this.parentTopic = parentTopic;
         producer.setNamesrvAddr(rocketMq.namesrvAddr());
         producer.setSendMsgTimeout(30_000);
-        producer.setInstanceName("producer-" + parentTopic + rocketMq.brokerPort());
         producer.start();
         consumer.setNamesrvAddr(rocketMq.namesrvAddr());
-        consumer.setInstanceName("consumer-" + parentTopic + rocketMq.brokerPort());
         consumer.setBrokerSuspendMaxTimeMillis(HELD_MILLIS);
         consumer.setConsumerTimeoutMillisWhenSuspend(HELD_MILLIS + 10_000L);
         consumer.start();
@@ -55,7 +53,7 @@ final class LightQueueClient implements AutoCloseable {
 
     @Override
     public void close() {
-        producer.shutdown();
-        consumer.shutdown();
+        SdkClients.inBackground(producer::shutdown);
+        SdkClients.inBackground(consumer::shutdown);
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.launcher.Gateway;
 import org.apache.rocketmq.mqtt.launcher.StartException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -74,12 +75,11 @@ final class ClusterCheckTest {
     private static String topics() throws Exception {
         DefaultMQAdminExt admin = new DefaultMQAdminExt(SecuredRocketMq.administrator());
         admin.setNamesrvAddr(secured.namesrvAddr());
-        admin.setInstanceName("topics");
         admin.start();
         try {
             return admin.fetchAllTopicList().getTopicList().toString();
         } finally {
-            admin.shutdown();
+            SdkClients.inBackground(admin::shutdown);
         }
     }
 

@@ -19,6 +19,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ final class BackendServiceTest {
         try {
             await().atMost(90, SECONDS).until(() -> received.size() == 2); // consumers look for new topics every 30 s
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
         }
         MessageExt full = received.stream()
                 .filter(message -> (first + "/t/1").equals(message.getUserProperty("originMqttTopic")))
@@ -112,7 +113,7 @@ final class BackendServiceTest {
                                     first + "/r/2 queued",
                                     first + "/p2p/" + device.getClientId() + " addressed"));
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
         }
         device.disconnect();
     }

@@ -14,6 +14,7 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ final class DefaultSettingsTest {
                     await().atMost(40, SECONDS)
                             .untilAsserted(() -> assertThat(received).containsExactly("21.5"));
                 } finally {
-                    service.shutdown();
+                    SdkClients.inBackground(service::shutdown);
                 }
                 device.disconnect();
             }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.launcher.check.CheckOutput;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +89,7 @@ final class LightQueueMigrationTest {
         admin.createAndUpdateTopicConfig(address, new TopicConfig(TOPIC, 1, 1));
         await().atMost(20, SECONDS)
                 .until(() -> admin.fetchAllTopicList().getTopicList().contains(TOPIC));
-        admin.shutdown();
+        SdkClients.inBackground(admin::shutdown);
     }
 
     private static void send(String nameServer, int from, int to) throws Exception {
@@ -99,7 +100,7 @@ final class LightQueueMigrationTest {
         for (String number : numbers(from, to)) {
             producer.send(new Message(TOPIC, number.getBytes(StandardCharsets.UTF_8)));
         }
-        producer.shutdown();
+        SdkClients.inBackground(producer::shutdown);
     }
 
     /** Consumes until a message, like a backend service that is stopped. */

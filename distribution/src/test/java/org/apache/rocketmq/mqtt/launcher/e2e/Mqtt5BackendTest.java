@@ -25,6 +25,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -99,7 +100,7 @@ final class Mqtt5BackendTest {
             assertThat(read.getPayloadFormatIndicator()).contains(Mqtt5PayloadFormatIndicator.UTF_8);
             assertThat(read.getMessageExpiryInterval().orElseThrow()).isBetween(1L, 600L);
         } finally {
-            answers.shutdown();
+            SdkClients.inBackground(answers::shutdown);
             device.disconnect();
         }
     }
@@ -127,7 +128,7 @@ final class Mqtt5BackendTest {
             assertThat(read.getBody()).isEqualTo(bytes("294"));
             assertThat(read.getUserProperty("unit")).isEqualTo("K");
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
             device.disconnect();
         }
     }
@@ -157,7 +158,7 @@ final class Mqtt5BackendTest {
         try {
             return received.get(90, SECONDS);
         } finally {
-            service.shutdown();
+            SdkClients.inBackground(service::shutdown);
         }
     }
 

@@ -20,6 +20,7 @@ import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.junit.jupiter.api.Tag;
@@ -79,8 +80,8 @@ final class OriginalMessagesTest {
                                     first + "/door batch 2",
                                     first + "/door last"));
         } finally {
-            service.shutdown();
-            admin.shutdown();
+            SdkClients.inBackground(service::shutdown);
+            SdkClients.inBackground(admin::shutdown);
         }
         device.disconnect();
     }
@@ -110,8 +111,8 @@ final class OriginalMessagesTest {
                                     first + "/door 1", first + "/door 2", first + "/door 3", first + "/door last"));
             device.disconnect();
         } finally {
-            service.shutdown();
-            admin.shutdown();
+            SdkClients.inBackground(service::shutdown);
+            SdkClients.inBackground(admin::shutdown);
         }
     }
 
@@ -145,7 +146,7 @@ final class OriginalMessagesTest {
             consumer.sendMessageBack(message, 1, broker, group);
             consumer.sendMessageBack(message, -1, broker, group);
         } finally {
-            consumer.shutdown();
+            SdkClients.inBackground(consumer::shutdown);
         }
     }
 

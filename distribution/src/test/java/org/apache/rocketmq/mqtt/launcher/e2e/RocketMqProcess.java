@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,6 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
 
     /** Options that RocketMQ 4.9 needs with Java 17 and later. */
     private static final List<String> JVM = List.of(
-            "-XX:+UseSerialGC",
             "--add-opens=java.base/java.nio=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
@@ -139,7 +140,8 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         Path conf = folder.resolve("conf");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of(heap, "-XX:TieredStopAtLevel=1")); // for a fast start
+        command.add(heap);
+        command.addAll(EmbeddedProcess.SHORT_LIVED);
         command.addAll(JVM);
         if (Runtime.version().feature() >= 24) {
             command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
@@ -176,7 +178,6 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     private void awaitRegistration() {
         DefaultMQAdminExt admin = new DefaultMQAdminExt();
         admin.setNamesrvAddr(nameServer());
-        admin.setInstanceName("registration-" + brokerPort);
         try {
             admin.start();
             await().atMost(PATIENCE_SECONDS, SECONDS)
@@ -186,7 +187,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         } catch (MQClientException e) {
             throw new IllegalStateException("cannot ask " + nameServer(), e);
         } finally {
-            admin.shutdown();
+            SdkClients.inBackground(admin::shutdown);
         }
     }
 

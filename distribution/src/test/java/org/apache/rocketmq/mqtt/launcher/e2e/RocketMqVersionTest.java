@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
@@ -35,7 +36,7 @@ final class RocketMqVersionTest {
                                     .get("brokerVersionDesc"))
                             .startsWith(RocketMqUnderTest.version()));
         } finally {
-            admin.shutdown();
+            SdkClients.inBackground(admin::shutdown);
         }
     }
 }

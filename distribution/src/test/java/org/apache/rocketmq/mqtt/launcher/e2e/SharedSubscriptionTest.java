@@ -35,10 +35,9 @@ final class SharedSubscriptionTest {
     @Test
     void sharesMessagesAndContinuesAtTheOtherGatewayAfterAKill(@TempDir Path folder) throws Exception {
         String nameServer = RocketMqUnderTest.nameServer();
-        try (MemberProcesses group = new MemberProcesses(folder, Map.of("MQTT_NODE_LEASE_MS", "2000"));
+        try (MetaGroup group = MetaGroup.start(folder, 1, Map.of("MQTT_NODE_LEASE_MS", "2000"));
                 GatewayProcess one = new GatewayProcess(folder.resolve("one"), nameServer, group.keys());
                 GatewayProcess two = new GatewayProcess(folder.resolve("two"), nameServer, group.keys())) {
-            group.start();
             one.start();
             two.start();
             MqttClient paho = paho(one, "member");

@@ -12,16 +12,12 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the archives of this build, after the packaging. */
 @Tag("packaged")
 final class ArchiveTest {
-
-    @TempDir
-    Path home = Path.of("");
 
     @Test
     void eachLibraryIsPackagedOnce() throws Exception {
@@ -63,18 +59,6 @@ final class ArchiveTest {
             List<String> names = jar.stream().map(Object::toString).toList();
             assertThat(List.of(linux, linuxArm, macos, macosArm))
                     .allSatisfy(wanted -> assertThat(names).anyMatch(name -> name.contains(wanted)));
-        }
-    }
-
-    /** The embedded RocketMQ and the examples share some libraries with the gateway. */
-    @Test
-    void packagedGatewayAcceptsMessages() throws Exception {
-        PackagedGateway gateway = PackagedGateway.in(home);
-        try {
-            gateway.start();
-            gateway.publish();
-        } finally {
-            gateway.stop();
         }
     }
 

@@ -43,7 +43,7 @@ final class ClassArchiveTest {
             gateway.start();
             gateway.publish();
         } finally {
-            gateway.stop();
+            gateway.kill();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
 import org.apache.rocketmq.mqtt.launcher.Outcome;
@@ -35,6 +36,13 @@ record PackagedGateway(Path home, int mqttPort, Map<String, String> environment)
 
     void stop() throws Exception {
         run("mqtt.sh", "stop");
+    }
+
+    /** For the end of a test, since an orderly stop takes several seconds. */
+    void kill() throws Exception {
+        Map<String, String> impatient = new HashMap<>(environment);
+        impatient.put("MQTT_STOP_TIMEOUT", "0");
+        new PackagedGateway(home, mqttPort, impatient).stop();
     }
 
     /** Publishes one message with the example program. */

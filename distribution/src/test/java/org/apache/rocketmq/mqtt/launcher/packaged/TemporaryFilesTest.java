@@ -26,7 +26,7 @@ final class TemporaryFilesTest {
 
             assertThat(temporary).isEmptyDirectory();
         } finally {
-            gateway.stop();
+            gateway.kill();
         }
     }
 }
