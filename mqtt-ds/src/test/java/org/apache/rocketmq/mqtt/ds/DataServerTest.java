@@ -52,8 +52,10 @@ final class DataServerTest {
     @BeforeAll
     static void start() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
-        StoreSettings settings =
-                new TestSettings(nameServer).storeTimeout(TIMEOUT).build();
+        StoreSettings settings = new TestSettings(nameServer)
+                .storeTimeout(TIMEOUT)
+                .refreshInterval(Duration.ofSeconds(1))
+                .build();
         server = new DataServer(settings, METADATA_VIEW, SCHEDULER, new PauseDetector(), Tracer.NONE, METERS);
         server.start(Duration.ofSeconds(20));
         service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());

@@ -73,7 +73,7 @@ final class MissedMessageSweepTest {
 
     @Test
     void findsAndCountsMessagesWithoutANotice() throws Exception {
-        gateways = new TestGateways(Duration.ofMillis(500));
+        gateways = new TestGateways(settings -> settings.sweepInterval(Duration.ofMillis(500)));
         Gateway a = gateways.start("gateway-a");
         Gateway b = gateways.start("gateway-b");
         Subscriber notified = b.subscribe(topic + "/notified");

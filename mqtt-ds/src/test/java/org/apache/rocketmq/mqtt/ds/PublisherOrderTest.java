@@ -131,9 +131,7 @@ final class PublisherOrderTest {
             assertThat(there.stored().stream().map(StoredMessage::commitLogOffset))
                     .isSorted()
                     .doesNotHaveDuplicates();
-            assertThat(there.stored())
-                    .usingRecursiveFieldByFieldElementComparator()
-                    .containsAll(here.stored());
+            assertThat(there.stored()).usingRecursiveComparison().isEqualTo(here.stored());
         }
     }
 

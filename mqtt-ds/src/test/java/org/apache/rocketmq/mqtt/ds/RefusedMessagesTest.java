@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -35,7 +36,8 @@ import org.junit.jupiter.api.Test;
 final class RefusedMessagesTest {
 
     private static final EmbeddedRocketMq ROCKETMQ = SharedRocketMq.get();
-    private static final TestGateways GATEWAYS = new TestGateways();
+    private static final TestGateways GATEWAYS =
+            new TestGateways(settings -> settings.refreshInterval(Duration.ofSeconds(1)));
     private static final Gateway GATEWAY = GATEWAYS.start("gateway");
     private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -27,7 +28,7 @@ final class TestGateways implements AutoCloseable {
     private final InMemoryCluster cluster = new InMemoryCluster();
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
     private final Map<String, Gateway> gateways = new LinkedHashMap<>();
-    private final Duration sweepInterval;
+    private final UnaryOperator<TestSettings> changes;
 
     /** One gateway node. */
     final class Gateway implements AutoCloseable {
@@ -44,8 +45,7 @@ final class TestGateways implements AutoCloseable {
             this.scheduler = new ThreadScheduler("scheduler-" + name);
             this.member = cluster.join(name);
             this.server = new DataServer(
-                    new TestSettings(SharedRocketMq.get().namesrvAddr())
-                            .sweepInterval(sweepInterval)
+                    changes.apply(new TestSettings(SharedRocketMq.get().namesrvAddr()))
                             .build(),
                     new DataServer.Metadata(routes, metadata, metadata, new Gateways(member, member, member)),
                     scheduler,
@@ -98,11 +98,11 @@ final class TestGateways implements AutoCloseable {
     }
 
     TestGateways() {
-        this(Duration.ofSeconds(30));
+        this(UnaryOperator.identity());
     }
 
-    TestGateways(Duration sweepInterval) {
-        this.sweepInterval = sweepInterval;
+    TestGateways(UnaryOperator<TestSettings> changes) {
+        this.changes = changes;
     }
 
     Gateway start(String name) {
