@@ -169,7 +169,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Starts to fetch the next messages if the cursor is behind the window. Returns whether a request was made. */
     boolean fetch() {
-        if (cursor == null || peek() != null || !cursor.needsFetch()) {
+        if (cursor == null || !cursor.needsFetch() || peek() != null) {
             return false;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
@@ -201,6 +201,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** @param next the result of the last {@link #peek} */
     Result deliver(StoredMessage next) {
         Cursor source = Objects.requireNonNull(cursor);
+        isUnreadable = false;
         List<QueueSubscription> others = overlapping(next);
         Qos qos = qosOf(next, others);
         Omission omission = subscription.omission(next, qos, broker);

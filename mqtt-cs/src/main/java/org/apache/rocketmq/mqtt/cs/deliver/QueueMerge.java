@@ -125,8 +125,8 @@ final class QueueMerge extends MessageSource {
     private @Nullable StoredMessage next() {
         while (true) {
             QueueDelivery first = earliest;
-            long own = first == null ? Cursor.NONE : positionOf(first);
-            StoredMessage next = first == null || own == Cursor.NONE ? null : first.peek();
+            StoredMessage next =
+                    first == null || (isWindowFull && positionOf(first) == Cursor.NONE) ? null : first.peek();
             // The other queues are looked at last, so that they know all that was announced before this message.
             context.loop.applyChanges();
             PositionHeap<QueueDelivery> others = update(isWindowFull);
@@ -137,7 +137,7 @@ final class QueueMerge extends MessageSource {
                 isWaiting = false;
                 return next;
             }
-            if (second != null && limit < own) {
+            if (second != null && (first == null || limit < positionOf(first))) {
                 setEarliest(second.queue);
             } else if (second != null && positionOf(second.queue) != limit) {
                 changed(second.queue);
