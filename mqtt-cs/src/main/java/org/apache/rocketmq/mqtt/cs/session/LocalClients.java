@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -192,7 +193,10 @@ public final class LocalClients implements ConnectedClients {
             return;
         }
         long batch = Math.max(1, node.settings().drainPerSecond() * DRAIN_PAUSE_MILLIS / 1_000);
-        node.registry().all().stream().limit(batch).forEach(slot -> slot.owner().end(EndRequest.STOP));
+        node.registry().all().stream()
+                .filter(slot -> slot.owner() instanceof ChannelOwner) // a group ends with its last member
+                .limit(batch)
+                .forEach(slot -> slot.owner().end(EndRequest.STOP));
         Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DRAIN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 

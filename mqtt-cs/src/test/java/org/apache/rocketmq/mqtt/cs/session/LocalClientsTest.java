@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.Test;
+
+final class LocalClientsTest {
+
+    /** Groups own sessions too, and end only with their members. */
+    @Test
+    void sharedGroupsDoNotHoldUpADrain() {
+        try (TestGateway gateway = new TestGateway(ConnectSettings.builder().with(s -> s.drainPerSecond = 10))) {
+            List<TestClient> workers = List.of(gateway.connect("one"), gateway.connect("two"));
+            for (int group = 0; group < 20; group++) {
+                for (TestClient worker : workers) {
+                    worker.subscribe("$share/g" + group + "/jobs", 0);
+                }
+            }
+
+            gateway.operations().drain(() -> workers.stream().anyMatch(TestClient::isOpen));
+            gateway.pass(Duration.ofMillis(100));
+
+            assertThat(workers).noneMatch(TestClient::isOpen);
+        }
+    }
+}
