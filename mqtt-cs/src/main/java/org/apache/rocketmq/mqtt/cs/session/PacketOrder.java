@@ -144,7 +144,7 @@ final class PacketOrder {
 
     private boolean mayStart(Object input) {
         boolean isSubscribing = session.subscribes.isSubscribing();
-        boolean isUnsubscribing = session.unsubscribes.isUnsubscribing();
+        boolean isUnsubscribing = session.isUnsubscribing();
         boolean isStoring = session.publishes.isStoring();
         if (input instanceof Packet.Subscribe subscribe) {
             if (isStoring || isUnsubscribing) {

@@ -33,13 +33,17 @@ final class Session {
     final Subscriptions subscriptions;
     final PublishFlow publishes;
     final SubscribeFlow subscribes;
-    final UnsubscribeFlow unsubscribes;
     final AckFlow acks;
 
     private final ClientConnection connection;
     private final NodeServices node;
     private final SessionOwnership ownership;
     private final SessionEvents events;
+    private final PendingRequests requests;
+    private final Runnable onFinished;
+
+    /** Null until the client unsubscribes; most never do. */
+    private @Nullable UnsubscribeFlow unsubscribes;
 
     /** Null unless the CONNACK waits for the metadata. */
     private @Nullable Future<?> startTimeout;
@@ -66,6 +70,8 @@ final class Session {
         this.connection = connection;
         this.node = loop.node();
         this.ownership = ownership;
+        this.requests = requests;
+        this.onFinished = onFinished;
         this.events = new SessionEvents(connection, ownership, node);
         this.writer = connection.client().isStored()
                 ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
@@ -74,14 +80,25 @@ final class Session {
         this.subscriptions = new Subscriptions(connection, loop, delivery, writer, events);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
         this.subscribes = new SubscribeFlow(connection, node, subscriptions, delivery, events, requests, onFinished);
-        this.unsubscribes = new UnsubscribeFlow(
-                connection, subscriptions, writer, requests, node.settings().metadataTimeout(), onFinished);
         this.acks = new AckFlow(
                 connection, delivery, node.meters().acks, node.ports().tracer());
     }
 
     ConnectedClient client() {
         return connection.client();
+    }
+
+    UnsubscribeFlow unsubscribes() {
+        if (unsubscribes == null) {
+            unsubscribes = new UnsubscribeFlow(
+                    connection, subscriptions, writer, requests, node.settings().metadataTimeout(), onFinished);
+        }
+        return unsubscribes;
+    }
+
+    /** Whether an UNSUBSCRIBE is not answered. */
+    boolean isUnsubscribing() {
+        return unsubscribes != null && unsubscribes.isUnsubscribing();
     }
 
     /** Whether the client was sent a CONNACK that accepts it. */

@@ -240,7 +240,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         } else if (input instanceof Packet.Subscribe subscribe) {
             session.subscribes.onSubscribe(subscribe);
         } else if (input instanceof Packet.Unsubscribe unsubscribe) {
-            session.unsubscribes.onUnsubscribe(unsubscribe);
+            session.unsubscribes().onUnsubscribe(unsubscribe);
         } else if (input instanceof Packet.PingReq) {
             send(new OutgoingPacket.PingResp()); // [MQTT-3.12.4-1]
         } else if (input instanceof Packet.Auth auth) {

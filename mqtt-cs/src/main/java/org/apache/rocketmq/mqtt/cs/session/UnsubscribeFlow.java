@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Unsubscribe;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
-import org.jspecify.annotations.Nullable;
 
 /** Handles UNSUBSCRIBE. A persistent session stores the end of its subscriptions before the UNSUBACK. Event loop only. */
 final class UnsubscribeFlow {
@@ -20,8 +19,8 @@ final class UnsubscribeFlow {
     private final Duration timeout;
     private final Runnable onFinished;
 
-    /** The answers that wait for the metadata, in the order of the packets. Null until the first one does. */
-    private @Nullable ArrayDeque<UnsubAck> unsent;
+    /** The answers that wait for the metadata, in the order of the packets. */
+    private final ArrayDeque<UnsubAck> unsent = new ArrayDeque<>(0);
 
     /**
      * @param timeout how long the metadata may take
@@ -44,7 +43,7 @@ final class UnsubscribeFlow {
 
     /** Whether an UNSUBSCRIBE is not answered. */
     boolean isUnsubscribing() {
-        return unsent != null && !unsent.isEmpty();
+        return !unsent.isEmpty();
     }
 
     /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
@@ -54,18 +53,14 @@ final class UnsubscribeFlow {
             finish(answer);
             return;
         }
-        if (unsent == null) {
-            unsent = new ArrayDeque<>(1);
-        }
-        ArrayDeque<UnsubAck> answers = unsent;
-        answers.add(answer);
+        unsent.add(answer);
         requests.add(SubscribeFlow.REQUEST_SIZE);
         Future<?> timer = connection.schedule(
                 () -> connection.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"), timeout);
         CompletionStage<Void> unused = writer.flush().whenComplete((done, fault) -> {
             timer.cancel(false);
             requests.answered(SubscribeFlow.REQUEST_SIZE);
-            finish(answers.remove()); // the earlier packets are stored too, and their answers go first
+            finish(unsent.remove()); // the earlier packets are stored too, and their answers go first
         });
     }
 
