@@ -57,11 +57,6 @@ public final class PortCall {
         call(new ChannelOwner(channel), call, onSuccess, onFailure);
     }
 
-    /** Runs a task for a connection. An exception goes to its pipeline. */
-    public static void run(Runnable task, Channel channel) {
-        run(task, new ChannelOwner(channel));
-    }
-
     /** Calls a port. An exception from the port becomes a failed stage. */
     public static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> call) {
         try {

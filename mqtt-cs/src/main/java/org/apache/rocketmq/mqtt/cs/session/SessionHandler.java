@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
@@ -137,8 +136,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 client.dialect().isBridge());
         int receiveMaximum = (int) requested.number(
                 Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
-        Receiver receiver = outlet.receiver(client.id(), loop.node().settings(), receiveMaximum);
-        return new SessionDelivery(loop.delivery(), new ChannelOwner(channel), outlet, receiver, writer);
+        Receiver receiver = outlet.receiver(client.id(), node.settings(), receiveMaximum);
+        return new SessionDelivery(loop.delivery(), ownership.owner(), outlet, receiver, writer);
     }
 
     /**
