@@ -324,7 +324,13 @@ class GatewayBeans {
     Api api(
             Settings settings,
             DurableState durableState,
+            Metadata metadata,
             DataServer dataServer,
+            MessageStore messageStore,
+            LightQueues lightQueues,
+            RetainedStore retainedStore,
+            RouteTable routeTable,
+            Nodes nodes,
             Peers peers,
             GatewayState stage,
             SelfReport selfReport,
@@ -334,7 +340,6 @@ class GatewayBeans {
             History history,
             Traces traces,
             ThreadScheduler scheduler) {
-        Metadata metadata = durableState.metadata();
         Map<String, Caller> callers = new HashMap<>();
         if (!settings.admin().token().isEmpty()) { // monitoring systems have it
             callers.put(settings.admin().token(), new Caller("adminToken", Role.VIEWER));
@@ -344,11 +349,11 @@ class GatewayBeans {
         Scheduler.RepeatingTask unused = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), tokens::reload);
         return new Api(
                 new ApiPorts(
-                        metadata.nodes(),
+                        nodes,
                         peers,
                         metadata.clients(),
                         stage::clients,
-                        dataServer.queues(),
+                        lightQueues,
                         dataServer.inspector(),
                         selfReport::create,
                         stage::drain,
@@ -356,11 +361,11 @@ class GatewayBeans {
                         () -> metadata.counts()
                                 .thenApply(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())),
                         new ApiPorts.Messages(
-                                dataServer.store(),
-                                metadata.retained(),
+                                messageStore,
+                                retainedStore,
                                 dataServer.archive(),
                                 dataServer.redelivery(),
-                                metadata.routes(),
+                                routeTable,
                                 authorizer,
                                 settings.store().defaultParentTopic()),
                         history,
@@ -369,8 +374,8 @@ class GatewayBeans {
     }
 
     @Bean
-    GatewayPages gatewayPages(GatewayState stage, DurableState durableState, DataServer dataServer, Peers peers) {
-        Metadata metadata = durableState.metadata();
+    GatewayPages gatewayPages(
+            GatewayState stage, DurableState durableState, Metadata metadata, DataServer dataServer, Peers peers) {
         return new GatewayPages(
                 stage, durableState, dataServer, peers, new MetadataQueries(metadata::counts, metadata::cluster));
     }

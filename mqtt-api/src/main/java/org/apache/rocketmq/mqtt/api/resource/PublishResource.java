@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import com.google.gson.JsonElement;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -87,8 +89,9 @@ record PublishResource(Publisher publisher, String directTopic) {
         }
         String key = key(request);
         List<CompletableFuture<BulkItem>> results = new ArrayList<>();
+        Map<TopicName, CompletionStage<?>> awaited = new HashMap<>();
         for (int i = 0; i < messages.size(); i++) {
-            results.add(publish(messages.get(i), key == null ? null : i + "\0" + key, request));
+            results.add(publish(messages.get(i), key == null ? null : i + "\0" + key, request, awaited));
         }
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(done -> {
@@ -100,13 +103,23 @@ record PublishResource(Publisher publisher, String directTopic) {
                 });
     }
 
-    private CompletableFuture<BulkItem> publish(JsonElement wanted, @Nullable String key, Request request) {
+    /** @param awaited for each topic, the message of this request that the next one has to wait for */
+    private CompletableFuture<BulkItem> publish(
+            JsonElement wanted, @Nullable String key, Request request, Map<TopicName, CompletionStage<?>> awaited) {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
                     Message message =
                             Json.convert(wanted, PublishRequest.class).message(directTopic, System.currentTimeMillis());
                     publisher.check(message, request.caller(), request.address());
-                    return publisher.publish(message, request.caller(), key);
+                    CompletionStage<?> earlier = awaited.get(message.topic());
+                    CompletionStage<Published> published = earlier == null
+                            ? publisher.publish(message, request.caller(), key)
+                            : earlier.handle((done, fault) -> message)
+                                    .thenCompose(next -> publisher.publish(next, request.caller(), key));
+                    if (earlier != null || (key != null && message.retain())) { // it is searched for first
+                        awaited.put(message.topic(), published);
+                    }
+                    return published;
                 })
                 .handle((published, fault) ->
                         fault == null ? new BulkItem(published, null) : new BulkItem(null, Problem.of(fault)));

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -15,8 +16,6 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
-import org.apache.rocketmq.mqtt.common.port.MessageStore;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Publisher {
 
-    private final MessageStore store;
-    private final RetainedStore retained;
+    private final PublishStore store;
     private final MessageArchive archive;
     private final Authorizer authorizer;
     private final RecentKeys recent = new RecentKeys();
@@ -35,9 +33,31 @@ final class Publisher {
     /** @param id finds the message */
     record Published(String id, String topic) {}
 
-    Publisher(MessageStore store, RetainedStore retained, MessageArchive archive, Authorizer authorizer) {
+    /** A request cannot be withdrawn. The store asks for permission unless it has found a message with the key. */
+    private record RequestAttempt(String key, boolean mayBeStored, long receivedAt, AtomicBoolean isNew)
+            implements PublishStore.Attempt {
+
+        RequestAttempt(String key, boolean mayBeStored) {
+            this(key, mayBeStored, System.nanoTime(), new AtomicBoolean());
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            isNew.set(true);
+            return true;
+        }
+
+        @Override
+        public boolean begin() {
+            return true;
+        }
+
+        @Override
+        public void finished() {}
+    }
+
+    Publisher(PublishStore store, MessageArchive archive, Authorizer authorizer) {
         this.store = store;
-        this.retained = retained;
         this.archive = archive;
         this.authorizer = authorizer;
     }
@@ -69,9 +89,7 @@ final class Publisher {
     CompletionStage<Published> publish(Message message, Caller caller, @Nullable String key) {
         if (key == null) {
             String random = "api-" + UUID.randomUUID();
-            return retain(message)
-                    .thenCompose(done -> store.appendOnce(message, random, false))
-                    .thenApply(done -> published(message, random));
+            return store(message, new RequestAttempt(random, false)).thenApply(done -> published(message, random));
         }
         String unique = String.join("\0", "api", caller.name(), message.topic().value(), key);
         Fingerprint wanted = Fingerprint.of(message);
@@ -82,11 +100,8 @@ final class Publisher {
         return new Published(archive.idOf(message.topic(), key), message.topic().value());
     }
 
-    /** A message is retained before it is stored, so that a new subscriber cannot miss it. */
-    private CompletionStage<?> retain(Message message) {
-        return message.retain()
-                ? retained.put(message, new Origin.Backend(System.currentTimeMillis()))
-                : CompletableFuture.completedStage(null);
+    private CompletionStage<Void> store(Message message, RequestAttempt attempt) {
+        return store.store(message, new Origin.Backend(System.currentTimeMillis(), false), attempt);
     }
 
     /** Does not retain a message again that is stored: a later one may have replaced it since. */
@@ -98,18 +113,14 @@ final class Publisher {
         return archive.find(published.id())
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedStage(requireSame(found.get(), key, wanted, published))
-                        : retain(message).thenCompose(done -> appendOnce(message, key, wanted)));
+                        : appendOnce(message, key, wanted));
     }
 
-    /** The store asks for a permit before it sends a message. If it does not, it has found one with this key. */
     private CompletionStage<Published> appendOnce(Message message, String key, Fingerprint wanted) {
         Published published = published(message, key);
-        AtomicBoolean isNew = new AtomicBoolean();
-        return store.appendOnce(message, key, true, () -> {
-                    isNew.set(true);
-                    return true;
-                })
-                .thenCompose(done -> isNew.get()
+        RequestAttempt attempt = new RequestAttempt(key, true);
+        return store(message, attempt)
+                .thenCompose(done -> attempt.isNew.get()
                         ? CompletableFuture.completedStage(published)
                         : archive.find(published.id())
                                 .thenApply(found -> found.map(stored -> requireSame(stored, key, wanted, published))

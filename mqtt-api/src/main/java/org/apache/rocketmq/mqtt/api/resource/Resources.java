@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 
 /** Creates all resources, some of which share their questions to other gateways. */
 public final class Resources {
@@ -30,8 +31,10 @@ public final class Resources {
         routes.addAll(new PositionResource(clients, ports.history().moves()).routes());
         ApiPorts.Messages messages = ports.messages();
         routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery()).routes());
-        Publisher publisher =
-                new Publisher(messages.store(), messages.retained(), messages.archive(), messages.authorizer());
+        Publisher publisher = new Publisher(
+                PublishStore.forBackends(messages.store(), messages.retained()),
+                messages.archive(),
+                messages.authorizer());
         routes.addAll(new PublishResource(publisher, messages.directTopic()).routes());
         routes.addAll(new RetainedResource(messages.retained(), messages.archive()).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());

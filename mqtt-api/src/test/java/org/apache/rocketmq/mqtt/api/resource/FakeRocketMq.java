@@ -21,6 +21,7 @@ final class FakeRocketMq implements MessageStore, MessageArchive {
 
     private final Map<String, Found> byId = new LinkedHashMap<>();
     private CompletableFuture<Void> answer = CompletableFuture.completedFuture(null);
+    private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
     private boolean failsSearches;
     private int searches;
 
@@ -32,6 +33,12 @@ final class FakeRocketMq implements MessageStore, MessageArchive {
 
     void answerAtOnce() {
         answer = CompletableFuture.completedFuture(null);
+    }
+
+    /** Answers the next searches when the test completes the returned future. */
+    CompletableFuture<Void> delaySearches() {
+        search = new CompletableFuture<>();
+        return search;
     }
 
     void failSearches() {
@@ -73,7 +80,7 @@ final class FakeRocketMq implements MessageStore, MessageArchive {
         searches++;
         return failsSearches
                 ? CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer"))
-                : CompletableFuture.completedStage(Optional.ofNullable(byId.get(id)));
+                : search.thenApply(done -> Optional.ofNullable(byId.get(id)));
     }
 
     @Override

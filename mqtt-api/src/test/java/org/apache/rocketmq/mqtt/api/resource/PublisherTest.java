@@ -4,13 +4,18 @@ package org.apache.rocketmq.mqtt.api.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -21,11 +26,16 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages with an idempotency key. A new publisher stands for another gateway, or for the same one after a restart. */
 final class PublisherTest {
@@ -39,7 +49,7 @@ final class PublisherTest {
     private final Publisher publisher = newPublisher();
 
     private Publisher newPublisher() {
-        return new Publisher(rocketMq, retained, rocketMq, Authorizer.OPEN);
+        return new Publisher(PublishStore.forBackends(rocketMq, retained), rocketMq, Authorizer.OPEN);
     }
 
     private static Message message(String payload, Qos qos, boolean retain) {
@@ -70,6 +80,62 @@ final class PublisherTest {
         assertThat(publish(newPublisher(), MESSAGE).join()).isEqualTo(first);
 
         assertThat(rocketMq.stored()).hasSize(1);
+    }
+
+    /** By the revision, a new subscriber knows that it has the live message as a retained one. */
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = "key")
+    void storesARetainedMessageWithItsRevision(@Nullable String key) {
+        publisher
+                .publish(message("on", Qos.AT_LEAST_ONCE, true), CALLER, key)
+                .toCompletableFuture()
+                .join();
+
+        Page page = retained.find(new TopicFilter("#"), null, 1_000)
+                .toCompletableFuture()
+                .join();
+        assertThat(rocketMq.stored()).isEqualTo(page.messages());
+        assertThat(rocketMq.stored().get(0).revision()).isBetween(1L, page.revision());
+    }
+
+    @Test
+    void bulkKeepsTheOrderOfATopicWhileARetainedMessageIsSearchedFor() {
+        CompletableFuture<Void> search = rocketMq.delaySearches();
+        byte[] body = """
+                {"messages": [{"topic": "a", "payload": "1", "retain": true}, {"topic": "a", "payload": "2"},
+                  {"topic": "b", "payload": "other"}, {"topic": "a", "payload": "3"}]}""".getBytes(StandardCharsets.UTF_8);
+        CompletionStage<?> answer = new PublishResource(publisher, "direct")
+                .routes()
+                .get(1)
+                .handler()
+                .handle(new Request(CALLER, "", Map.of(), Map.of(), header -> "key", body));
+
+        search.complete(null);
+
+        assertThat(answer.toCompletableFuture()).isCompleted();
+        assertThat(rocketMq.stored())
+                .extracting(message -> message.payload().utf8())
+                .containsExactly("other", "1", "2", "3");
+    }
+
+    @Test
+    void failsIfAMessageOfQos0CannotBeRetained() {
+        RetainedStore away = new RetainedStore() {
+            @Override
+            public CompletionStage<Long> put(Message message, Origin origin) {
+                return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no answer"));
+            }
+
+            @Override
+            public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+                return retained.find(filter, after, maxBytes);
+            }
+        };
+        Publisher without = new Publisher(PublishStore.forBackends(rocketMq, away), rocketMq, Authorizer.OPEN);
+
+        assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();
+        assertThat(rocketMq.stored()).isEmpty();
     }
 
     static List<Message> otherMessages() {

@@ -18,7 +18,7 @@ public interface RetainedStore {
      *
      * @param origin decides whether a delayed call may still replace the current message
      * @return the revision, which is higher than that of all messages put before, in any topic. 0 for messages of
-     *     backend services, and if the topic has a later message. Fails with category REFUSED if a later claim has
+     *     backend services that are stored already, and if the topic has a later message. Fails with category REFUSED if a later claim has
      *     replaced the origin's claim
      */
     CompletionStage<Long> put(Message message, Origin origin);
@@ -35,12 +35,19 @@ public interface RetainedStore {
         record OfWill(Claim claim) implements Origin {}
 
         /**
-         * A backend service published the message. It may be read repeatedly, and never replaces a later message.
-         * Removals are remembered for an hour.
+         * A backend service published the message. If it is stored already, it may be read repeatedly, and never
+         * replaces a later message. Removals are remembered for an hour.
          *
-         * @param storedAtMillis when the broker stored the message, by its clock, in Unix milliseconds
+         * @param storedAtMillis when the broker stored the message, by its clock, or else the present time, in Unix
+         *     milliseconds
+         * @param isStored false if the message is stored afterwards, with its revision. It then replaces the present
+         *     message, as that of a client does
          */
-        record Backend(long storedAtMillis) implements Origin {}
+        record Backend(long storedAtMillis, boolean isStored) implements Origin {
+            public Backend(long storedAtMillis) {
+                this(storedAtMillis, true);
+            }
+        }
     }
 
     /**

@@ -285,6 +285,9 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         String topic = message.topic().value();
         long last = retainedAt.getOrDefault(topic, Long.MIN_VALUE);
         if (origin instanceof Origin.Backend backend) {
+            if (!backend.isStored()) {
+                return replaceRetained(message, last, 0);
+            }
             if (backend.storedAtMillis() >= last) {
                 retainedAt.put(topic, backend.storedAtMillis());
                 retain(message, 0);
@@ -304,7 +307,11 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
                 && Objects.equals(present.publisher(), message.publisher())) {
             return CompletableFuture.completedStage(0L);
         }
-        retainedAt.put(topic, Math.max(last + 1, System.currentTimeMillis()));
+        return replaceRetained(message, last, epoch);
+    }
+
+    private CompletionStage<Long> replaceRetained(Message message, long last, long epoch) {
+        retainedAt.put(message.topic().value(), Math.max(last + 1, System.currentTimeMillis()));
         retain(message.withRevision(++lastEpoch), epoch);
         return CompletableFuture.completedStage(lastEpoch);
     }

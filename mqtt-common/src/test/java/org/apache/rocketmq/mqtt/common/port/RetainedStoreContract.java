@@ -191,6 +191,18 @@ public abstract class RetainedStoreContract {
     }
 
     @Test
+    void backendMessageThatIsStoredAfterwardsGetsARevisionAndReplacesAnyMessage() {
+        long before = put("a", "published", new Origin.Published(claim(null)));
+
+        long revision = put("a", "of a gateway with a slow clock", new Origin.Backend(1, false));
+
+        assertThat(revision).isGreaterThan(before);
+        assertThat(payloads("a")).containsExactly("of a gateway with a slow clock");
+        assertThat(find(root + "/a").messages()).extracting(Message::revision).containsExactly(revision);
+        assertThat(find(root + "/a").revision()).isGreaterThanOrEqualTo(revision);
+    }
+
+    @Test
     void backendMessageReplacesAnEarlierOne() {
         put("a", "published", new Origin.Published(claim(null)));
 

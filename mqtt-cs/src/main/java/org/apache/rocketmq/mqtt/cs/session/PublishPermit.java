@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 
 /**
@@ -17,17 +17,32 @@ final class PublishPermit {
     private boolean ended;
     private int storing;
 
-    /** The attempt to store one message exactly once. The store asks it for permission before each send. */
-    final class StoreAttempt implements BooleanSupplier {
-        final String key;
-        final boolean mayBeStored;
-        final long receivedAt;
+    /** An attempt that has permission as long as the permit has not ended. */
+    final class StoreAttempt implements PublishStore.Attempt {
+        private final String key;
+        private final boolean mayBeStored;
+        private final long receivedAt;
         private boolean begun;
 
         private StoreAttempt(String key, boolean mayBeStored, long receivedAt) {
             this.key = key;
             this.mayBeStored = mayBeStored;
             this.receivedAt = receivedAt;
+        }
+
+        @Override
+        public String key() {
+            return key;
+        }
+
+        @Override
+        public boolean mayBeStored() {
+            return mayBeStored;
+        }
+
+        @Override
+        public long receivedAt() {
+            return receivedAt;
         }
 
         @Override
@@ -41,8 +56,8 @@ final class PublishPermit {
             }
         }
 
-        /** The message is stored, or the store has given up. */
-        void finished() {
+        @Override
+        public void finished() {
             boolean last;
             synchronized (PublishPermit.this) {
                 last = begun && --storing == 0 && ended;

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -44,7 +45,7 @@ final class PublishStoreTest {
 
     @AfterEach
     void nothingIsKept() {
-        assertThat(publishes.waiting).isEmpty();
+        assertThat(publishes.waitingPublishers()).isZero();
     }
 
     private Claim claim(String client) {
@@ -329,7 +330,7 @@ final class PublishStoreTest {
                 new PublishStore(fakes.ports().store(), new BrokenRetainedStore(), fakes.stalls, fakes.meters, true);
         assertThat(hasFailed(append(broken, retained("m")))).isTrue();
         assertThat(isDone(append(broken, message("c", "a", "m", 0, true)))).isTrue();
-        assertThat(broken.waiting).isEmpty();
+        assertThat(broken.waitingPublishers()).isZero();
     }
 
     /** Plug-ins of an earlier build have such a store. */
@@ -363,7 +364,7 @@ final class PublishStoreTest {
         List<CompletionStage<Void>> others = IntStream.range(1, 20_000)
                 .mapToObj(i -> append(publishes, plain("" + i)))
                 .toList();
-        assertThat(publishes.waiting).hasSize(1);
+        assertThat(publishes.waitingPublishers()).isOne();
         fakes.puts.open();
         assertThat(isDone(first)).isTrue();
         assertThat(others).allMatch(PublishStoreTest::isDone);

@@ -18,7 +18,7 @@ record MetaRetainedStore(MetaOperations meta, String node) implements RetainedSt
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
-        if (origin instanceof Origin.Backend backend) {
+        if (origin instanceof Origin.Backend backend && backend.isStored()) {
             return meta.done(new Command.Retain(node, message, backend.storedAtMillis(), origin, false))
                     .thenApply(outcome -> 0L);
         }

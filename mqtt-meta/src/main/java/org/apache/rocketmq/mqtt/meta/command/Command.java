@@ -60,7 +60,7 @@ public sealed interface Command {
 
     /**
      * Sets or (with an empty payload) removes a retained message. Refused if its claim is fenced. A message of a
-     * backend service has no effect if the topic has, or had, a later message.
+     * backend service without a revision has no effect if the topic has, or had, a later message.
      *
      * @param node node to which a will is due
      * @param atMillis creation time: by the clock of the broker for backend messages, otherwise by that of the gateway
@@ -69,7 +69,7 @@ public sealed interface Command {
     record Retain(String node, Message message, long atMillis, Origin origin, boolean numbered) implements Command {
         public Retain {
             // an encoded command contains the time of a backend message once
-            origin = origin instanceof Origin.Backend ? new Origin.Backend(atMillis) : origin;
+            origin = origin instanceof Origin.Backend ? new Origin.Backend(atMillis, !numbered) : origin;
         }
     }
 

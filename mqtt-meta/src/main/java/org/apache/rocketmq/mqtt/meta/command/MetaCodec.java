@@ -102,7 +102,7 @@ public final class MetaCodec {
     private static final Codec<Origin> ORIGIN = new Union<Origin>("origin")
             .add(1, Origin.Published.class, CLAIM)
             .add(2, Origin.OfWill.class, CLAIM)
-            .add(3, Origin.Backend.class, implied(0L)) // the command contains the time
+            .add(3, Origin.Backend.class, implied(0L), implied(true)) // the command contains both
             .codec();
 
     public static final Codec<Command> COMMAND = new Union<Command>("command")

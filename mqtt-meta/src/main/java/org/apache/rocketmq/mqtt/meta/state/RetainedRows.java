@@ -32,7 +32,10 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
     Result put(Command.Retain command) {
         Message message = command.message();
         long last = last(message);
-        if (command.origin() instanceof Origin.Backend) {
+        if (command.origin() instanceof Origin.Backend backend) {
+            if (!backend.isStored()) {
+                return replaceLast(command, last, 0);
+            }
             if (command.atMillis() >= last) {
                 replace(command, command.atMillis(), 0, 0);
             }
@@ -49,12 +52,16 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         if (command.numbered() && isWill && isSuperseded(message, claim.epoch())) {
             return new Result.Retained(0);
         }
+        return replaceLast(command, last, claim.epoch());
+    }
+
+    private Result replaceLast(Command.Retain command, long last, long epoch) {
         // always later than the replaced message, but not in the future, where no backend message
         // could replace it
         long atMillis = Math.max(Math.min(command.atMillis(), transaction.nowMillis), last + 1);
         // epochs and revisions share one sequence, which is stored as long as there are claims
         long revision = command.numbered() ? ++transaction.head.epoch : 0;
-        replace(command, atMillis, revision, command.numbered() ? claim.epoch() : 0);
+        replace(command, atMillis, revision, command.numbered() ? epoch : 0);
         return command.numbered() ? new Result.Retained(revision) : Result.DONE;
     }
 

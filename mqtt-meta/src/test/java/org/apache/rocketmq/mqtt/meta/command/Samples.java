@@ -107,8 +107,7 @@ public final class Samples {
             case 1 -> new Origin.OfWill(claim());
             default -> new Origin.Backend(atMillis);
         };
-        return new Command.Retain(
-                node(), message(), atMillis, origin, !(origin instanceof Origin.Backend) && random.nextBoolean());
+        return new Command.Retain(node(), message(), atMillis, origin, random.nextBoolean());
     }
 
     public SessionChange change() {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.session;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -19,14 +22,12 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
-import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.session.PublishPermit.StoreAttempt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores published messages and wills. A message with the RETAIN flag first becomes the retained message of its topic
+ * Stores wills, and the messages that MQTT clients and the REST API publish. A message with the RETAIN flag first becomes the retained message of its topic
  * [MQTT-3.3.1-5]: it replaces the previous one [MQTT-3.3.1-7] or, if its payload is empty, removes it [MQTT-3.3.1-10]
  * [MQTT-3.3.1-11].
  *
@@ -34,11 +35,10 @@ import org.slf4j.LoggerFactory;
  * first and then reads the retained messages. If storing fails, later subscribers see the message and present ones do
  * not, until its publisher sends it again.
  *
- * <p>Messages of one client keep their order: they wait while an earlier one is being retained. The
- * {@link MessageStore} keeps the order of the others. Safe for any thread, but the calls for one client must come from
- * one thread at a time.
+ * <p>Messages of one client keep their order, and so do messages to one topic that have no client: they wait while an
+ * earlier one is being retained. The {@link MessageStore} keeps the order of the others. Safe for any thread.
  */
-final class PublishStore {
+public final class PublishStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(PublishStore.class);
 
@@ -53,42 +53,86 @@ final class PublishStore {
     private final Counter falseFigures;
     private final boolean hasStatistics;
     /** The last message of each client that waits for a retained message. */
-    final Map<OrderKey, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
+    private final Map<OrderKey, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
 
-    record OrderKey(@Nullable ClientId publisher, @Nullable TopicName topic) {
+    /** The attempt to store one message exactly once. The store asks it for permission before each send. */
+    public interface Attempt extends BooleanSupplier {
+
+        /** Identifies the message in the store. */
+        String key();
+
+        /** Whether an earlier attempt may have stored the message. */
+        boolean mayBeStored();
+
+        /** When this gateway received the message, on the clock of {@link PauseDetector}. */
+        long receivedAt();
+
+        /** Whether the message may be retained, which happens before the store asks. */
+        default boolean begin() {
+            return getAsBoolean();
+        }
+
+        /** The message is stored, or the store has given up. */
+        void finished();
+    }
+
+    private record OrderKey(
+            @Nullable ClientId publisher, @Nullable TopicName topic) {
         static OrderKey of(Message message) {
             return new OrderKey(message.publisher(), message.publisher() == null ? message.topic() : null);
         }
     }
 
     /** @param hasStatistics whether gateways publish figures of the cluster */
-    PublishStore(
+    public PublishStore(
             MessageStore store, RetainedStore retained, PauseDetector pauses, Meters meters, boolean hasStatistics) {
+        this(store, retained, pauses, meters::discard, hasStatistics);
+    }
+
+    private PublishStore(
+            MessageStore store,
+            RetainedStore retained,
+            PauseDetector pauses,
+            Function<String, Counter> discarded,
+            boolean hasStatistics) {
         this.store = store;
         this.retained = retained;
         this.pauses = pauses;
-        this.retainFailed = meters.discard("retain_failed");
+        this.retainFailed = discarded.apply("retain_failed");
         this.hasStatistics = hasStatistics;
-        this.falseFigures = meters.discard("false_figures");
-        this.willSuperseded = meters.discard("will_superseded");
+        this.falseFigures = discarded.apply("false_figures");
+        this.willSuperseded = discarded.apply("will_superseded");
     }
 
     /**
-     * Stores a message. One of QoS 1 or 2 that cannot be retained is not stored, so that the client sends it again. One
-     * of QoS 0 is stored, and counted.
+     * For messages of {@link Origin.Backend}. Their callers learn of each failure, so nothing is dropped, and no other
+     * gateway stores them while this process is paused.
+     */
+    public static PublishStore forBackends(MessageStore store, RetainedStore retained) {
+        return new PublishStore(store, retained, new PauseDetector(), reason -> amount -> {}, false);
+    }
+
+    /** The number of publishers with messages that wait for a retained message. */
+    public int waitingPublishers() {
+        return waiting.size();
+    }
+
+    /**
+     * Stores a message. One that cannot be retained is not stored, so that its publisher sends it again. Only a client's
+     * message of QoS 0 is stored nevertheless, and counted.
      *
      * <p>A will must not replace a later message of its client: then it is dropped, and counted. If another node is
      * responsible for the will, it is stored, but not retained here.
      *
-     * @param once the attempt to store a message of QoS 2 or a will exactly once; null for other messages
+     * @param once null if the message may be stored twice
      */
-    CompletionStage<Void> store(Message message, Origin origin, @Nullable StoreAttempt once) {
+    public CompletionStage<Void> store(Message message, Origin origin, @Nullable Attempt once) {
         return store(message, origin, once, null);
     }
 
     /** @param history of the connection that published a message of QoS 0 or 1; null for other messages */
-    CompletionStage<Void> store(
-            Message message, Origin origin, @Nullable StoreAttempt once, @Nullable PublishHistory history) {
+    public CompletionStage<Void> store(
+            Message message, Origin origin, @Nullable Attempt once, @Nullable PublishHistory history) {
         CompletionStage<Void> stored;
         if (hasFalseFigures(message)) {
             // not refused: MQTT 3.1.1 would have to close the connection, also of a bridge that sends its own figures
@@ -98,7 +142,7 @@ final class PublishStore {
             stored = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message)) // the usual case
                     ? append(message, origin, once, history)
                     : appendInOrder(message, CompletableFuture.completedStage(message), origin, once, history);
-        } else if (once != null && once.mayBeStored && origin instanceof Origin.Published) {
+        } else if (once != null && once.mayBeStored() && origin instanceof Origin.Published) {
             stored = retainUnlessStored(message, origin, once);
         } else {
             stored = retainAndAppend(message, origin, once, history);
@@ -113,12 +157,12 @@ final class PublishStore {
      * @return the argument for {@link #storeRetained}; null if this message is never retained
      */
     @Nullable
-    CompletionStage<Message> retainAhead(Message message, Origin origin) {
+    public CompletionStage<Message> retainAhead(Message message, Origin origin) {
         return hasFalseFigures(message) || !isRetained(message) ? null : retain(message, origin);
     }
 
     /** Stores a message for which {@link #retainAhead} was called. */
-    CompletionStage<Void> storeRetained(
+    public CompletionStage<Void> storeRetained(
             Message message, CompletionStage<Message> kept, Origin origin, PublishHistory history) {
         return appendInOrder(message, kept, origin, null, history);
     }
@@ -135,16 +179,16 @@ final class PublishStore {
      * A repeated message of QoS 2 that is stored was retained before, and must not replace a later one. Without a permit
      * the store only searches. It then withdraws the client's other messages too, so none may be on its way.
      */
-    private CompletionStage<Void> retainUnlessStored(Message message, Origin origin, StoreAttempt once) {
-        return PortCall.invoke(() -> store.appendOnce(message, once.key, true, () -> false))
+    private CompletionStage<Void> retainUnlessStored(Message message, Origin origin, Attempt once) {
+        return invoke(() -> store.appendOnce(message, once.key(), true, () -> false))
                 .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.UNWANTED
                         ? retainAndAppend(message, origin, once, null)
                         : CompletableFuture.failedStage(fault));
     }
 
     private CompletionStage<Void> retainAndAppend(
-            Message message, Origin origin, @Nullable StoreAttempt once, @Nullable PublishHistory history) {
-        if (once == null || once.getAsBoolean()) {
+            Message message, Origin origin, @Nullable Attempt once, @Nullable PublishHistory history) {
+        if (once == null || once.begin()) {
             return appendInOrder(message, retain(message, origin), origin, once, history);
         }
         return CompletableFuture.failedStage(
@@ -153,7 +197,7 @@ final class PublishStore {
 
     /** Returns the message to store, with its revision. */
     private CompletionStage<Message> retain(Message message, Origin origin) {
-        return PortCall.invoke(() -> retained.put(message, origin))
+        return invoke(() -> retained.put(message, origin))
                 .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
                 .exceptionallyCompose(fault -> {
                     Message unretained = unretained(message, origin, fault);
@@ -174,7 +218,8 @@ final class PublishStore {
                             .with(message.properties())
                     : null;
         }
-        return message.qos() == Qos.AT_MOST_ONCE ? message : null; // the client does not send it again
+        boolean comesAgain = origin instanceof Origin.Backend || message.qos() != Qos.AT_MOST_ONCE;
+        return comesAgain ? null : message;
     }
 
     /** Appends a message when it is retained and the earlier ones are appended. They need not be stored yet. */
@@ -182,21 +227,22 @@ final class PublishStore {
             Message message,
             CompletionStage<Message> kept,
             Origin origin,
-            @Nullable StoreAttempt once,
+            @Nullable Attempt once,
             @Nullable PublishHistory history) {
         OrderKey key = OrderKey.of(message);
-        CompletionStage<?> before = waiting.getOrDefault(key, CompletableFuture.completedFuture(null));
-        CompletableFuture<CompletionStage<Void>> appended = before.handle((done, faultOfAnother) -> kept)
+        CompletableFuture<CompletionStage<?>> before = new CompletableFuture<>();
+        CompletableFuture<CompletionStage<Void>> appended = before.thenCompose(stage -> stage)
+                .handle((done, faultOfAnother) -> kept)
                 .thenCompose(own -> own)
-                .thenApply(each -> append(each, origin, once, history))
-                .toCompletableFuture();
-        waiting.put(key, appended);
+                .thenApply(each -> append(each, origin, once, history));
+        CompletionStage<?> earlier = waiting.put(key, appended); // one step, because requests come from several threads
+        before.complete(earlier == null ? CompletableFuture.completedStage(null) : earlier);
         CompletionStage<?> unused = appended.whenComplete((done, fault) -> waiting.remove(key, appended));
         return appended.thenCompose(stored -> stored);
     }
 
     private CompletionStage<Void> append(
-            Message message, Origin origin, @Nullable StoreAttempt once, @Nullable PublishHistory history) {
+            Message message, Origin origin, @Nullable Attempt once, @Nullable PublishHistory history) {
         if (origin instanceof Origin.OfWill && message.retain() && message.revision() == 0) {
             willSuperseded.increment();
             LOG.debug(
@@ -206,10 +252,19 @@ final class PublishStore {
             return CompletableFuture.completedStage(null);
         }
         if (once == null) {
-            return PortCall.invoke(() -> history == null ? store.append(message) : store.append(message, history));
+            return invoke(() -> history == null ? store.append(message) : store.append(message, history));
         }
         // If this process was paused since it received the message, another gateway may have stored it.
-        return PortCall.invoke(() ->
-                store.appendOnce(message, once.key, once.mayBeStored || pauses.pausedSince(once.receivedAt), once));
+        return invoke(() -> store.appendOnce(
+                message, once.key(), once.mayBeStored() || pauses.pausedSince(once.receivedAt()), once));
+    }
+
+    /** An exception from a store becomes a failed stage. */
+    private static <T> CompletionStage<T> invoke(Supplier<CompletionStage<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedStage(e);
+        }
     }
 }
