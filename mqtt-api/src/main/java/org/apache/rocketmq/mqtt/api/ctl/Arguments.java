@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.ctl;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,32 +16,10 @@ import java.util.Map;
 record Arguments(
         Command command, List<String> values, Map<String, String> options, String output, boolean isConfirmed) {
 
-    private static final List<String> OUTPUTS = List.of("table", "json", "jsonl");
-
     /** @throws UsageException with the wrong argument */
     static Arguments parse(List<String> arguments) {
-        List<String> words = new ArrayList<>();
         Map<String, String> options = new LinkedHashMap<>();
-        boolean areAllWords = false;
-        for (int i = 0; i < arguments.size(); i++) {
-            String argument = arguments.get(i);
-            String name = argument.equals("-o") ? "output" : argument.startsWith("--") ? argument.substring(2) : "";
-            if (areAllWords || (name.isEmpty() && !argument.equals("--"))) {
-                words.add(argument);
-            } else if (argument.equals("--")) { // a client id may begin with dashes
-                areAllWords = true;
-            } else if (name.equals("yes") || Commands.isFlag(name)) {
-                options.put(name, "true");
-            } else if (i + 1 == arguments.size()) {
-                throw new UsageException(argument + ": no value (expected: one)");
-            } else {
-                options.put(name, arguments.get(++i));
-            }
-        }
-        return of(words, options);
-    }
-
-    private static Arguments of(List<String> words, Map<String, String> options) {
+        List<String> words = Syntax.parse(arguments, options);
         Command command = Commands.find(words);
         if (command == null) {
             throw new UsageException(String.join(" ", words) + ": no command (expected: one of mqttctl help)");
@@ -52,8 +29,8 @@ record Arguments(
             throw new UsageException(values.size() + " arguments (expected: mqttctl " + command.usage() + ")");
         }
         String output = options.getOrDefault("output", "table");
-        if (!OUTPUTS.contains(output)) {
-            throw new UsageException("output: " + output + " (expected: " + String.join(", ", OUTPUTS) + ")");
+        if (!Syntax.OUTPUTS.contains(output)) {
+            throw new UsageException("output: " + output + " (expected: " + String.join(", ", Syntax.OUTPUTS) + ")");
         }
         boolean isConfirmed = options.containsKey("yes");
         options.remove("output");

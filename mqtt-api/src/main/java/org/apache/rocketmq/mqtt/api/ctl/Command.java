@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,13 @@ record Command(
 
     /** The same, if the request is also valid without a body. Always the last parameter. */
     static final String OPTIONAL_BODY = "[BODY]";
+
+    private static final Set<String> FLAGS = Set.of("no-will", "retain", "yes");
+
+    /** Whether an option has no value. */
+    static boolean isFlag(String option) {
+        return FLAGS.contains(option);
+    }
 
     static Command list(
             String words,
@@ -96,7 +104,7 @@ record Command(
             usage.append(' ').append(parameter);
         }
         for (String option : options) {
-            usage.append(" [--").append(option).append(Commands.isFlag(option) ? "]" : " VALUE]");
+            usage.append(" [--").append(option).append(isFlag(option) ? "]" : " VALUE]");
         }
         return usage.toString();
     }

@@ -2,14 +2,11 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.util.List;
-import java.util.Set;
 import org.apache.rocketmq.mqtt.api.ctl.Command.Addition;
 import org.jspecify.annotations.Nullable;
 
 /** All commands. */
 final class Commands {
-
-    private static final Set<String> FLAGS = Set.of("no-will", "retain", "dryRun");
 
     private static final List<String> CLIENT_COLUMNS = List.of(
             "id",
@@ -270,11 +267,6 @@ final class Commands {
                     "latest changes and refused requests"));
 
     private Commands() {}
-
-    /** Whether an option has no value. */
-    static boolean isFlag(String option) {
-        return FLAGS.contains(option);
-    }
 
     /** The command with these first words; null if there is none. */
     static @Nullable Command find(List<String> words) {

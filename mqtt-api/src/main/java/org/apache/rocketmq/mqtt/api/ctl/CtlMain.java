@@ -19,6 +19,10 @@ public final class CtlMain {
             System.out.print(help());
             System.exit(line.isEmpty() ? Ctl.WRONG_USAGE : 0);
         }
+        if (line.equals(List.of("completion"))) {
+            System.out.print(Syntax.completion());
+            System.exit(0);
+        }
         System.exit(run(line, System.getenv()));
     }
 
@@ -56,10 +60,13 @@ public final class CtlMain {
                     .append('\n');
         }
         return help.append("""
+              completion
+                  prints a script for bash and zsh that completes commands and options
 
             options:  -o table|json|jsonl   format of the output
                       --yes                 answers questions with yes
                       --                    all that follows are arguments
+            VALUE:    follows a space or "=", as in --limit=5
             BODY:     - stands for the standard input
 
             environment (default: the gateway of this installation):
