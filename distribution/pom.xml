@@ -45,7 +45,7 @@
     <dependency>
       <!-- The operators' door -->
       <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
+      <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

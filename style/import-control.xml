@@ -118,9 +118,9 @@
       <allow class="com.sun.management.UnixOperatingSystemMXBean"/>
     </subpackage>
 
-    <!-- /metrics and its like over HTTP. The JDK's own server gives a thread to whoever connects, however slow: anybody could hold up all of them. -->
+    <!-- The bean adminServer passes connections to the REST API. -->
     <subpackage name="admin">
-      <allow pkg="io.netty"/>
+      <allow class="io.netty.channel.ChannelPipeline"/>
     </subpackage>
   </subpackage>
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.api.http.ApiRoutes;
 import io.netty.channel.ChannelPipeline;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -8,7 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
-import org.apache.rocketmq.mqtt.api.http.ApiPipeline;
+import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
 import org.apache.rocketmq.mqtt.api.http.Dispatcher;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.Resources;
@@ -34,21 +35,21 @@ public final class Api implements AutoCloseable {
             DaemonThreads.named("mqtt-api"));
     private final GatewayCalls calls;
     private final List<Route> routes;
-    private final ApiPipeline pipeline;
+    private final HttpPipeline pipeline;
 
     /** To be created before this gateway connects to others, which may send questions at once. */
     public Api(ApiPorts ports, Access access) {
         threads.allowCoreThreadTimeOut(true);
         calls = new GatewayCalls(ports.nodes(), ports.peers(), threads);
         routes = Resources.routes(ports, access, calls);
-        pipeline = new ApiPipeline(new Dispatcher(routes, access.tokens(), access.audit(), threads));
+        pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(routes, access.tokens(), access.audit(), threads)));
     }
 
     List<Route> routes() {
         return routes;
     }
 
-    /** Lets the API answer all requests of a connection. */
+    /** Lets the API answer its requests on a connection. */
     public void addTo(ChannelPipeline connection) {
         pipeline.addTo(connection);
     }

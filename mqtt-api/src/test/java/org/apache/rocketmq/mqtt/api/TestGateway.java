@@ -1,16 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,13 +11,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Bans;
@@ -34,6 +27,8 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.Traces;
+import org.apache.rocketmq.mqtt.api.http.HttpServer;
+import org.apache.rocketmq.mqtt.api.http.MonitoringPages;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
@@ -44,6 +39,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -55,7 +51,6 @@ final class TestGateway implements AutoCloseable {
 
     static final String ADMIN = "first-admin-token";
 
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpClient http = HttpClient.newHttpClient();
     private volatile boolean isDraining;
     /** Why clients cannot publish. */
@@ -66,8 +61,8 @@ final class TestGateway implements AutoCloseable {
     final History history = new History(Authorizer.OPEN, System::currentTimeMillis);
     final Traces traces;
     final Api api;
-    private final Channel server;
-    private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
+    private final HttpServer server;
+    private boolean isClosed;
     final Tokens tokens;
     final Bans bans;
     final FakeClients clients;
@@ -88,19 +83,16 @@ final class TestGateway implements AutoCloseable {
                 InstantSource.system());
         bans = new Bans(new InMemoryMetadata(routes), System::currentTimeMillis);
         api = new Api(ports(member, directory), new Access(tokens, bans, new AuditLog(name, InstantSource.system())));
-        server = new ServerBootstrap()
-                .group(loop)
-                .channel(NioServerSocketChannel.class)
-                .childHandler(new ChannelInitializer<>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        connections.add(channel);
-                        api.addTo(channel.pipeline());
-                    }
-                })
-                .bind("127.0.0.1", 0)
-                .syncUninterruptibly()
-                .channel();
+        try {
+            server = HttpServer.open(
+                    new HttpServer.Settings(
+                            new InetSocketAddress("127.0.0.1", 0), "", Optional.empty(), Duration.ofMinutes(1)),
+                    new MonitoringPages(() -> "", () -> new MonitoringPages.State(true, "ready"), () -> ""),
+                    api::addTo,
+                    new CountingMeters());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private ApiPorts ports(InMemoryCluster.Member member, FakeDirectory directory) {
@@ -175,7 +167,7 @@ final class TestGateway implements AutoCloseable {
     }
 
     InetSocketAddress address() {
-        return (InetSocketAddress) server.localAddress();
+        return server.address();
     }
 
     /** Sends a request as the first admin, to a path below {@code /api/v1}. */
@@ -196,12 +188,11 @@ final class TestGateway implements AutoCloseable {
 
     @Override
     public void close() {
-        if (loop.isShuttingDown()) {
+        if (isClosed) {
             return;
         }
-        server.close().syncUninterruptibly();
-        connections.close().syncUninterruptibly(); // a loop that ends without a quiet period may leave them open
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        isClosed = true;
+        server.close();
         api.close();
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The HTTP server and its pages for monitoring. */
+/** Connects the HTTP server to the configuration, and describes the other modules on its pages. */
 @NullMarked
 package org.apache.rocketmq.mqtt.launcher.admin;
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.api.http.HttpServer;
 import org.apache.rocketmq.mqtt.common.file.FormerList;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
@@ -51,7 +52,8 @@ final class FormerPagesTest {
     }
 
     private static Collection<String> paths() throws IOException {
-        try (InputStream code = Objects.requireNonNull(AdminHandler.class.getResourceAsStream("AdminHandler.class"))) {
+        try (InputStream code =
+                Objects.requireNonNull(HttpServer.class.getResourceAsStream("MonitoringRoutes.class"))) {
             return PATH.matcher(new String(code.readAllBytes(), ISO_8859_1))
                     .results()
                     .map(MatchResult::group)

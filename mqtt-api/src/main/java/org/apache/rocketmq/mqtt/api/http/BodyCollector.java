@@ -78,7 +78,7 @@ final class BodyCollector extends HttpObjectAggregator {
     @Override
     protected @Nullable Object newContinueResponse(HttpMessage request, int most, ChannelPipeline pipeline) {
         return HttpUtil.is100ContinueExpected(request) && isTooLarge(request)
-                ? ApiConnection.encode(Response.of(Problem.of(tooLarge())), false)
+                ? HttpConnection.encode(Response.of(Problem.of(tooLarge())), false)
                 : super.newContinueResponse(request, most, pipeline);
     }
 

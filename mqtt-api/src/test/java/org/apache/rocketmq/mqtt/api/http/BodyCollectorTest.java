@@ -32,7 +32,7 @@ final class BodyCollectorTest {
     private final CompletableFuture<String> answer = new CompletableFuture<>();
 
     private Dispatcher dispatcher;
-    private ApiPipeline pipeline;
+    private HttpPipeline pipeline;
 
     @BeforeEach
     void start(@TempDir Path folder) {
@@ -43,7 +43,7 @@ final class BodyCollectorTest {
                 tokens,
                 new AuditLog("one", InstantSource.system()),
                 Runnable::run);
-        pipeline = new ApiPipeline(dispatcher, MAX_BODIES);
+        pipeline = new HttpPipeline(new ApiRoutes(dispatcher), MAX_BODIES);
     }
 
     @AfterEach
@@ -114,7 +114,7 @@ final class BodyCollectorTest {
 
     @Test
     void answersABodyThatIsTooLargeAfterItsEnd() {
-        int tooMuch = ApiPipeline.MAX_BODY + 1;
+        int tooMuch = HttpPipeline.MAX_BODY + 1;
         EmbeddedChannel refused = post(tooMuch, tooMuch - 1);
         assertThat(responseOn(refused)).as("before the end of the request").isEmpty();
         answer.complete("done");
@@ -129,10 +129,10 @@ final class BodyCollectorTest {
 
     @Test
     void refusesChunksThatTogetherAreTooLarge() {
-        pipeline = new ApiPipeline(dispatcher, 10L * ApiPipeline.MAX_BODY);
+        pipeline = new HttpPipeline(new ApiRoutes(dispatcher), 10L * HttpPipeline.MAX_BODY);
         EmbeddedChannel refused = open("Transfer-Encoding: chunked");
         String chunk = "100000\r\n" + "x".repeat(1 << 20) + "\r\n";
-        for (int sent = 0; sent <= ApiPipeline.MAX_BODY; sent += 1 << 20) {
+        for (int sent = 0; sent <= HttpPipeline.MAX_BODY; sent += 1 << 20) {
             write(refused, chunk);
         }
         assertThat(responseOn(refused)).as("before the end of the request").isEmpty();
@@ -144,7 +144,7 @@ final class BodyCollectorTest {
 
     @Test
     void refusesALargeBodyBeforeItIsSentIfTheClientAsks() {
-        assertTooLarge(responseOn(open("Expect: 100-continue\r\nContent-Length: " + (ApiPipeline.MAX_BODY + 1))));
+        assertTooLarge(responseOn(open("Expect: 100-continue\r\nContent-Length: " + (HttpPipeline.MAX_BODY + 1))));
         assertThat(responseOn(open("Expect: 100-continue\r\nContent-Length: 10")))
                 .startsWith("HTTP/1.1 100");
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.admin;
+package org.apache.rocketmq.mqtt.api.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,32 +15,55 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.rocketmq.mqtt.api.access.AuditLog;
+import org.apache.rocketmq.mqtt.api.access.Caller;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.access.Tokens;
+import org.apache.rocketmq.mqtt.api.http.HttpServer.Settings;
+import org.apache.rocketmq.mqtt.api.http.MonitoringPages.State;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
-import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-final class AdminServerTest {
+final class HttpServerTest {
 
     private static final String TOKEN = "a token of some length";
-    private static final AdminSettings OPEN = settings(0, "");
+    private static final Settings OPEN = settings(0, "");
 
-    private final AtomicReference<Readiness> readiness = new AtomicReference<>(Readiness.READY);
+    private final AtomicReference<State> readiness = new AtomicReference<>(new State(true, "ready"));
     private final HttpClient client = HttpClient.newHttpClient();
     private final CountingMeters meters = new CountingMeters();
     private final CountDownLatch pages = new CountDownLatch(1);
-    private AdminServer server;
+    private final CompletableFuture<String> ofApi = new CompletableFuture<>();
+    private HttpPipeline api;
+    private HttpServer server;
 
     @BeforeEach
-    void open() throws IOException {
+    void start(@TempDir Path folder) throws IOException {
+        api = new HttpPipeline(new ApiRoutes(new Dispatcher(
+                List.of(
+                        Route.get("/now", Role.VIEWER, request -> CompletableFuture.completedStage("now")),
+                        Route.get("/later", Role.VIEWER, request -> ofApi)),
+                new Tokens(
+                        folder.resolve("tokens"),
+                        Map.of("api", new Caller("test", Role.ADMIN)),
+                        InstantSource.system()),
+                new AuditLog("one", InstantSource.system()),
+                Runnable::run)));
         server = open("");
     }
 
@@ -60,7 +83,7 @@ final class AdminServerTest {
 
     @Test
     void healthIsOkIfNotReady() throws Exception {
-        readiness.set(Readiness.notYet("no broker"));
+        readiness.set(new State(false, "no broker"));
 
         assertThat(call("GET", "/healthz").statusCode()).isEqualTo(200);
     }
@@ -69,7 +92,7 @@ final class AdminServerTest {
     void readinessSaysWhatIsMissing() throws Exception {
         assertThat(call("GET", "/readyz").statusCode()).isEqualTo(200);
 
-        readiness.set(Readiness.notYet("no broker"));
+        readiness.set(new State(false, "no broker"));
         HttpResponse<String> response = call("GET", "/readyz");
 
         assertThat(response.statusCode()).isEqualTo(503);
@@ -97,7 +120,7 @@ final class AdminServerTest {
 
     @Test
     void takenPortIsABindException() {
-        assertThatThrownBy(() -> AdminServer.open(settings(server.address().getPort(), ""), pages(), meters))
+        assertThatThrownBy(() -> open(settings(server.address().getPort(), ""), pages()))
                 .isInstanceOf(BindException.class)
                 .hasMessageContaining(Integer.toString(server.address().getPort()));
     }
@@ -115,15 +138,14 @@ final class AdminServerTest {
     @Test
     void pageThatFailsIsAnErrorAndTheNextOneIsServed() throws Exception {
         server.close();
-        server = AdminServer.open(
+        server = open(
                 OPEN,
-                new AdminServer.Pages(
+                new MonitoringPages(
                         () -> {
                             throw new IllegalStateException("a fault of the process");
                         },
                         readiness::get,
-                        () -> "all is well\n"),
-                meters);
+                        () -> "all is well\n"));
 
         for (int i = 0; i < 4; i++) {
             HttpResponse<String> failed = call("GET", "/metrics");
@@ -163,7 +185,7 @@ final class AdminServerTest {
     void reasonOfReadinessRequiresTheToken() throws Exception {
         server.close();
         server = open(TOKEN);
-        readiness.set(Readiness.notYet("no broker"));
+        readiness.set(new State(false, "no broker"));
 
         assertThat(call("GET", "/healthz").body()).isEqualTo("ok\n");
         assertThat(call("GET", "/readyz").statusCode()).isEqualTo(503);
@@ -176,7 +198,7 @@ final class AdminServerTest {
     void incompleteRequestsBlockNoOthers() throws Exception {
         List<Socket> slow = new ArrayList<>();
         try {
-            for (int i = 0; i < 2 * AdminConnections.MOST; i++) {
+            for (int i = 0; i < 2 * HttpServer.MOST_CONNECTIONS_TO_PAGES; i++) {
                 Socket socket = connect();
                 socket.getOutputStream().write("GET /metrics HTTP/1.1\r\nX-Slow: ".getBytes(UTF_8));
                 slow.add(socket);
@@ -185,7 +207,7 @@ final class AdminServerTest {
             assertThat(call("GET", "/healthz").statusCode()).isEqualTo(200);
             assertThat(call("GET", "/metrics").statusCode()).isEqualTo(200);
             assertThat(meters.count("mqtt_admin_rejected", "reason", "crowded"))
-                    .isGreaterThanOrEqualTo(AdminConnections.MOST);
+                    .isGreaterThanOrEqualTo(HttpServer.MOST_CONNECTIONS_TO_PAGES);
         } finally {
             for (Socket each : slow) {
                 each.close();
@@ -201,10 +223,11 @@ final class AdminServerTest {
         try (Socket quiet =
                 new Socket(server.address().getAddress(), server.address().getPort(), elsewhere, 0)) {
             quiet.getOutputStream().write("GET /status HTTP/1.1\r\n".getBytes(UTF_8));
-            for (int i = 0; i < 2 * AdminConnections.MOST; i++) {
+            for (int i = 0; i < 2 * HttpServer.MOST_CONNECTIONS_TO_PAGES; i++) {
                 crowd.add(connect());
             }
-            await().until(() -> meters.count("mqtt_admin_rejected", "reason", "crowded") > AdminConnections.MOST);
+            await().until(() ->
+                    meters.count("mqtt_admin_rejected", "reason", "crowded") > HttpServer.MOST_CONNECTIONS_TO_PAGES);
 
             quiet.getOutputStream().write("\r\n".getBytes(UTF_8));
             assertThat(new String(quiet.getInputStream().readAllBytes(), UTF_8)).endsWith("all is well\n");
@@ -218,7 +241,7 @@ final class AdminServerTest {
     @Test
     void slowConnectionIsClosed() throws Exception {
         server.close();
-        server = AdminServer.open(OPEN, Duration.ofSeconds(1), pages(), null, meters);
+        server = open(new Settings(OPEN.address(), "", Optional.empty(), Duration.ofSeconds(1)), pages());
         try (Socket slow = connect()) {
             slow.getOutputStream().write("GET /metrics HTTP/1.1\r\n".getBytes(UTF_8));
             slow.setSoTimeout(60_000);
@@ -230,7 +253,7 @@ final class AdminServerTest {
 
     @Test
     void longRequestsAreRefused() throws Exception {
-        String longLine = "GET /" + "x".repeat(2_000) + " HTTP/1.1\r\n\r\n";
+        String longLine = "GET /" + "x".repeat(20_000) + " HTTP/1.1\r\n\r\n";
         String longHeaders = "GET /healthz HTTP/1.1\r\nX: " + "x".repeat(20_000) + "\r\n\r\n";
 
         assertThat(answer(longLine)).startsWith("HTTP/1.1 400");
@@ -249,8 +272,7 @@ final class AdminServerTest {
     @Test
     void blockedPagesDoNotBlockHealthChecks() throws Exception {
         server.close();
-        server = AdminServer.open(
-                OPEN, new AdminServer.Pages(this::hang, readiness::get, () -> "all is well\n"), meters);
+        server = open(OPEN, new MonitoringPages(this::hang, readiness::get, () -> "all is well\n"));
         List<CompletableFuture<HttpResponse<String>>> hanging = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             hanging.add(client.sendAsync(request("GET", "/metrics", ""), HttpResponse.BodyHandlers.ofString()));
@@ -268,6 +290,90 @@ final class AdminServerTest {
                 .isEqualTo(34);
     }
 
+    @Test
+    void pageWaitsForTheAnswerToAnEarlierRequestOfItsConnection() throws Exception {
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write((apiRequest("/later") + "GET /healthz HTTP/1.1\r\n\r\n").getBytes(UTF_8));
+            await().until(() -> ofApi.getNumberOfDependents() > 0);
+
+            ofApi.complete("later");
+
+            assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+                    .containsSubsequence("\"later\"", "HTTP/1.1 200")
+                    .endsWith("ok\n");
+        }
+    }
+
+    @Test
+    void connectionsOfTheApiCloseNoneToThePages() throws Exception {
+        List<Socket> crowd = new ArrayList<>();
+        try (Socket probe = connect()) {
+            probe.getOutputStream().write("GET /readyz HTTP/1.1\r\n".getBytes(UTF_8));
+            for (int i = 0; i <= HttpServer.MOST_CONNECTIONS_TO_API; i++) {
+                crowd.add(connectToApi());
+            }
+            assertThat(meters.count("mqtt_admin_rejected", "reason", "crowded")).isOne();
+
+            probe.getOutputStream().write("\r\n".getBytes(UTF_8));
+
+            assertThat(new String(probe.getInputStream().readAllBytes(), UTF_8)).endsWith("ready\n");
+        } finally {
+            for (Socket each : crowd) {
+                each.close();
+            }
+        }
+    }
+
+    @Test
+    void connectionsToThePagesCloseNoneOfTheApi() throws Exception {
+        List<Socket> crowd = new ArrayList<>();
+        try (Socket caller = connectToApi()) {
+            for (int i = 0; i <= HttpServer.MOST_CONNECTIONS_TO_PAGES; i++) {
+                crowd.add(connect());
+            }
+            await().until(() -> meters.count("mqtt_admin_rejected", "reason", "crowded") == 1);
+
+            caller.getOutputStream().write("GET /healthz HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+
+            assertThat(new String(caller.getInputStream().readAllBytes(), UTF_8))
+                    .endsWith("ok\n");
+        } finally {
+            for (Socket each : crowd) {
+                each.close();
+            }
+        }
+    }
+
+    /** Pages need no token, so their bodies must not take the memory of the API. */
+    @ParameterizedTest
+    @CsvSource({"GET, 200", "POST, 405"})
+    void pagesDoNotWaitForABody(String method, int status) throws Exception {
+        assertThat(answer(method + " /healthz HTTP/1.1\r\nContent-Length: 1000000\r\n\r\n"))
+                .startsWith("HTTP/1.1 " + status);
+    }
+
+    @Test
+    void serverWithoutTheApiHasOnlyThePages() throws Exception {
+        server.close();
+        server = HttpServer.open(OPEN, pages(), connection -> {}, meters);
+
+        assertThat(call("GET", "/readyz").body()).isEqualTo("ready\n");
+        assertThat(call("GET", "/api/v1/now", "Bearer api").statusCode()).isEqualTo(404);
+        assertThat(call("GET", "/console/").statusCode()).isEqualTo(404);
+    }
+
+    private static String apiRequest(String path) {
+        return "GET /api/v1" + path + " HTTP/1.1\r\nAuthorization: Bearer api\r\n\r\n";
+    }
+
+    /** Returns when the server has begun to answer a request. */
+    private Socket connectToApi() throws IOException {
+        Socket socket = connect();
+        socket.getOutputStream().write(apiRequest("/now").getBytes(UTF_8));
+        assertThat(socket.getInputStream().read()).isEqualTo('H');
+        return socket;
+    }
+
     private String hang() {
         try {
             pages.await();
@@ -277,12 +383,16 @@ final class AdminServerTest {
         return "mqtt_connections 3.0\n";
     }
 
-    private AdminServer open(String token) throws IOException {
-        return AdminServer.open(settings(0, token), pages(), meters);
+    private HttpServer open(String token) throws IOException {
+        return open(settings(0, token), pages());
     }
 
-    private AdminServer.Pages pages() {
-        return new AdminServer.Pages(() -> "mqtt_connections 3.0\n", readiness::get, () -> "all is well\n");
+    private HttpServer open(Settings settings, MonitoringPages content) throws IOException {
+        return HttpServer.open(settings, content, api::addTo, meters);
+    }
+
+    private MonitoringPages pages() {
+        return new MonitoringPages(() -> "mqtt_connections 3.0\n", readiness::get, () -> "all is well\n");
     }
 
     private Socket connect() throws IOException {
@@ -314,8 +424,11 @@ final class AdminServerTest {
         return request.build();
     }
 
-    private static AdminSettings settings(int port, String token) {
-        return new AdminSettings(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port), token, Optional.empty());
+    private static Settings settings(int port, String token) {
+        return new Settings(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                token,
+                Optional.empty(),
+                Duration.ofMinutes(1));
     }
 }

@@ -11,28 +11,28 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.api.access.Caller;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection to the API. Answers one request after another and stays open between them. Stops reading while it works
+ * A connection to the server. Answers one request after another and stays open between them. Stops reading while it works
  * on a request. Event loop of the connection only.
  */
-final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
+final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ApiConnection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     /** Longest time between a response and the end of the next request. */
     private static final int PATIENCE_SECONDS = 60;
@@ -40,7 +40,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** When to try again after a temporary problem. */
     private static final int RETRY_SECONDS = 1;
 
-    private final Dispatcher dispatcher;
+    private final Function<HttpRequest, Routes> routes;
     /** Requests that were received together with the current one. */
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>(0);
 
@@ -52,8 +52,8 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private boolean isBusy;
     private @Nullable Future<?> deadline;
 
-    ApiConnection(Dispatcher dispatcher, Semaphore room) {
-        this.dispatcher = dispatcher;
+    HttpConnection(Function<HttpRequest, Routes> routes, Semaphore room) {
+        this.routes = routes;
         this.room = room;
     }
 
@@ -109,17 +109,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
             send(ctx, Response.of(problem), true);
             return;
         }
-        if (ConsoleFiles.isWanted(request)) {
-            send(ctx, ConsoleFiles.answer(request), isLast);
-            return;
-        }
-        Caller caller = dispatcher.caller(request.headers());
-        if (caller == null) { // the token has ended since the headers were read
-            send(ctx, dispatcher.refuse(request.method().name(), request.uri(), address(ctx)), true);
-            return;
-        }
-        dispatcher.dispatch(
-                request, caller, address(ctx), response -> ctx.executor().execute(() -> send(ctx, response, isLast)));
+        routes.apply(request).answer(request, ctx.channel(), response -> {
+            boolean closes = isLast || response.status() == Code.UNAUTHORIZED.status;
+            ctx.executor().execute(() -> send(ctx, response, closes));
+        });
     }
 
     private void send(ChannelHandlerContext ctx, Response response, boolean isLast) {
@@ -171,12 +164,6 @@ final class ApiConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         response.headers().forEach(encoded.headers()::set);
         return encoded;
-    }
-
-    static String address(ChannelHandlerContext ctx) {
-        return ctx.channel().remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
-                ? remote.getAddress().getHostAddress()
-                : "";
     }
 
     @Override

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.admin;
+package org.apache.rocketmq.mqtt.api.http;
 
 import java.security.MessageDigest;
 import java.util.Locale;
@@ -7,14 +7,14 @@ import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the token for protected pages. It keeps only a digest of the token. Safe for all threads. */
-final class Token {
+final class MonitoringToken {
 
     private static final String SCHEME = "bearer ";
 
     private final byte @Nullable [] digest;
 
     /** @param token empty: no token is required */
-    Token(String token) {
+    MonitoringToken(String token) {
         digest = token.isEmpty() ? null : Sha256.of(token);
     }
 

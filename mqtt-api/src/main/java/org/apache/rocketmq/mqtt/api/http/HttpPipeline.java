@@ -5,8 +5,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.concurrent.Semaphore;
 
-/** Adds the handlers of the API to connections. The event loop only moves bytes; other threads do the work. */
-public final class ApiPipeline {
+/** Adds the handlers for HTTP to connections. The event loop only moves bytes; other threads do the work. */
+public final class HttpPipeline {
 
     private static final int MAX_LINE = 16 << 10;
     private static final int MAX_HEADERS = 16 << 10;
@@ -18,26 +18,32 @@ public final class ApiPipeline {
     /** All bodies together may use this part of the heap. */
     private static final int PART_OF_HEAP = 16;
 
-    private final Dispatcher dispatcher;
+    private final Routes routes;
     /** Free bytes for bodies. */
     private final Semaphore room;
 
-    public ApiPipeline(Dispatcher dispatcher) {
-        this(dispatcher, Math.max(MAX_BODY, Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
+    public HttpPipeline(Routes routes) {
+        this(routes, Math.max(MAX_BODY, Runtime.getRuntime().maxMemory() / PART_OF_HEAP));
     }
 
     /** @param maxBodies most bytes of all bodies together */
-    ApiPipeline(Dispatcher dispatcher, long maxBodies) {
-        this.dispatcher = dispatcher;
+    HttpPipeline(Routes routes, long maxBodies) {
+        this.routes = routes;
         this.room = new Semaphore((int) Math.min(maxBodies, Integer.MAX_VALUE));
     }
 
-    /** The first bytes of the first request may follow at once. */
+    /** Lets the routes answer requests of a connection. If it has the handlers already, other routes share them. */
     public void addTo(ChannelPipeline pipeline) {
+        RouteFilter present = pipeline.get(RouteFilter.class);
+        if (present != null) {
+            present.add(routes);
+            return;
+        }
+        RouteFilter filter = new RouteFilter(routes);
         pipeline.addLast(
                 new HttpServerCodec(MAX_LINE, MAX_HEADERS, MAX_CHUNK),
-                new TokenFilter(dispatcher),
+                filter,
                 new BodyCollector(MAX_BODY, room),
-                new ApiConnection(dispatcher, room));
+                new HttpConnection(filter::routesOf, room));
     }
 }
