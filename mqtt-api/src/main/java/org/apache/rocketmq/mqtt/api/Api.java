@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.api.http.ApiRoutes;
 import io.netty.channel.ChannelPipeline;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -9,10 +8,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
-import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
+import org.apache.rocketmq.mqtt.api.http.ApiRoutes;
 import org.apache.rocketmq.mqtt.api.http.Dispatcher;
+import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
 import org.apache.rocketmq.mqtt.api.http.Route;
-import org.apache.rocketmq.mqtt.api.resource.Resources;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 
 /**

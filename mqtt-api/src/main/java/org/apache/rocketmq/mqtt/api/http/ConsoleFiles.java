@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.apache.rocketmq.mqtt.api.Api;
 import org.jspecify.annotations.Nullable;
 
 /** Answers requests for the files of the web console, which are in the jar. They need no token. Safe for any thread. */
@@ -23,6 +22,7 @@ final class ConsoleFiles {
 
     private static final String FOLDER = "/console";
 
+    private static final String RESOURCES = "/org/apache/rocketmq/mqtt/api/console/";
     private static final Pattern NAME = Pattern.compile("([a-z-]+/)?[A-Za-z-]+\\.(html|js|css|json|svg)");
 
     private static final Map<String, String> TYPES = Map.of(
@@ -90,7 +90,7 @@ final class ConsoleFiles {
     }
 
     private static @Nullable File read(String name) {
-        try (InputStream in = Api.class.getResourceAsStream("console/" + name)) {
+        try (InputStream in = ConsoleFiles.class.getResourceAsStream(RESOURCES + name)) {
             if (in == null) {
                 return null;
             }

@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.jspecify.annotations.Nullable;
 
 /** Tokens and the audit log. A changed token is sent to all gateways, each of which has its own file. */
-final class AccessResource {
+public final class AccessResource {
 
     private final Tokens tokens;
     private final Operation<Token, Done> put;
@@ -49,7 +49,7 @@ final class AccessResource {
 
     record AuditPage(List<AuditLog.Entry> items, List<Unreached> unreached) {}
 
-    AccessResource(Tokens tokens, AuditLog log, GatewayCalls calls) {
+    public AccessResource(Tokens tokens, AuditLog log, GatewayCalls calls) {
         this.tokens = tokens;
         put = calls.define("tokens.put", Token.class, Done.class, token -> {
             tokens.put(token);
@@ -67,7 +67,7 @@ final class AccessResource {
                 request -> CompletableFuture.completedStage(new Entries(log.latest(request.most()))));
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/self", Role.VIEWER, request -> CompletableFuture.completedStage(self(request.caller()))),
                 Route.get("/tokens", Role.ADMIN, request -> CompletableFuture.completedStage(page())),

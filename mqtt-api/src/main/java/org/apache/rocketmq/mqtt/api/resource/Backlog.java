@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the messages that wait for an absent client, from the positions in its stored session. */
-record Backlog(LightQueues queues, StoredQueues stored) {
+public record Backlog(LightQueues queues, StoredQueues stored) {
 
     /** Each subscription takes requests to all brokers. */
     private static final int MAX_COUNTED = 200;

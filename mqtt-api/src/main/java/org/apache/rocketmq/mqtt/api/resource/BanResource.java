@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Search;
 import org.jspecify.annotations.Nullable;
 
 /** Bans clients, users and addresses, and disconnects them without their wills. */
-final class BanResource {
+public final class BanResource {
 
     private final Bans bans;
     private final Supplier<ConnectedClients> clients;
@@ -51,13 +51,13 @@ final class BanResource {
             int disconnected,
             List<Unreached> unreached) {}
 
-    BanResource(Bans bans, Supplier<ConnectedClients> clients, GatewayCalls calls) {
+    public BanResource(Bans bans, Supplier<ConnectedClients> clients, GatewayCalls calls) {
         this.bans = bans;
         this.clients = clients;
         this.enforce = calls.define("bans.enforce", Who.class, Enforced.class, this::enforce);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/bans", Role.VIEWER, request -> bans.reload().thenApply(done -> page())),
                 Route.put("/bans/{kind}/{who}", Role.OPERATOR, this::ban).withAuditedBody(),

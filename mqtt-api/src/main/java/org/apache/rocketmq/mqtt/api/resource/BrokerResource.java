@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 
 /** Tells all gateways that a broker of RocketMQ was removed for good, so that they do not report it as missing. */
-final class BrokerResource {
+public final class BrokerResource {
 
     private final Predicate<String> forgetHere;
     private final Operation<Name, Done> forget;
@@ -26,7 +26,7 @@ final class BrokerResource {
     record ForgottenBroker(String name, List<Unreached> unreached) {}
 
     /** @param forgetHere false if this gateway does not know the broker; fails if the broker still exists */
-    BrokerResource(Predicate<String> forgetHere, GatewayCalls calls) {
+    public BrokerResource(Predicate<String> forgetHere, GatewayCalls calls) {
         this.forgetHere = forgetHere;
         forget = calls.define(
                 "brokers.forget",
@@ -35,7 +35,7 @@ final class BrokerResource {
                 broker -> CompletableFuture.completedStage(new Done(forgetHere.test(broker.name()))));
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.delete("/brokers/{name}", Role.OPERATOR, this::forget));
     }
 

@@ -31,7 +31,7 @@ import org.apache.rocketmq.mqtt.common.port.ClientDirectory.State;
 import org.jspecify.annotations.Nullable;
 
 /** Lists clients, and disconnects several. Pages are ranges of the metadata, completed by the clients' gateways. */
-record ClientList(ClientDirectory directory, ClientOperations operations) {
+public record ClientList(ClientDirectory directory, ClientOperations operations) {
 
     private static final int MAX_IDS = 1_000;
 
@@ -48,7 +48,7 @@ record ClientList(ClientDirectory directory, ClientOperations operations) {
     record DisconnectResult(
             int matched, int disconnected, @Nullable String next, List<Unreached> unreached) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/clients", Role.VIEWER, this::list),
                 Route.post("/clients/disconnect", Role.OPERATOR, this::disconnect)

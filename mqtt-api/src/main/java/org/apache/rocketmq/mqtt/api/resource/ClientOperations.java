@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -18,7 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.jspecify.annotations.Nullable;
 
 /** What a gateway answers about its connected clients, and does with them, for itself and for other gateways. */
-final class ClientOperations {
+public final class ClientOperations {
 
     /** A session can have 65,535 messages in flight. Each shown one is read from a broker. */
     static final int MAX_INFLIGHT = 100;
@@ -63,7 +64,7 @@ final class ClientOperations {
     record Subscriber(String client, String filter, int qos, String gateway) {}
 
     /** @param clients the clients of this gateway; fails while the gateway starts */
-    ClientOperations(GatewayCalls calls, Supplier<ConnectedClients> clients, LightQueues queues) {
+    public ClientOperations(GatewayCalls calls, Supplier<ConnectedClients> clients, LightQueues queues) {
         this.clients = clients;
         this.gateway = calls.nodes().self();
         this.inflight = new InflightReader(queues);

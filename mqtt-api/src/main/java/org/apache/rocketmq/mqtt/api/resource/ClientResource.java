@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.jspecify.annotations.Nullable;
 
 /** One client: its connection, subscriptions and waiting messages; disconnecting it and deleting its session. */
-record ClientResource(
+public record ClientResource(
         ClientDirectory directory,
         ClientOperations operations,
         SessionChanges changes,
@@ -48,7 +48,7 @@ record ClientResource(
 
     record Changed(String id, boolean wasConnected, boolean hadSession) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/clients/{id}", Role.VIEWER, this::show),
                 Route.delete("/clients/{id}", Role.OPERATOR, this::forget),

@@ -14,13 +14,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.api.Api;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
 
 /** The OpenAPI document, a resource of this module. It also declares which query parameters each route knows. */
 public final class Contract {
+
+    private static final String DOCUMENT = "/org/apache/rocketmq/mqtt/api/openapi.json";
 
     private Contract() {}
 
@@ -32,7 +33,7 @@ public final class Contract {
     }
 
     public static byte[] document() {
-        try (InputStream in = Objects.requireNonNull(Api.class.getResourceAsStream("openapi.json"))) {
+        try (InputStream in = Objects.requireNonNull(Contract.class.getResourceAsStream(DOCUMENT))) {
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -40,7 +41,7 @@ public final class Contract {
     }
 
     /** Adds the query parameters that the document lists. @throws IllegalStateException if it lacks a route */
-    static List<Route> withParameters(List<Route> routes) {
+    public static List<Route> withParameters(List<Route> routes) {
         JsonObject paths = JsonParser.parseString(new String(document(), StandardCharsets.UTF_8))
                 .getAsJsonObject()
                 .getAsJsonObject("paths");

@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that were given up for a client, and their redelivery. RocketMQ keeps them until it deletes old files. */
-record DeadLetterResource(ClientResource clients, StoredQueues stored, Redelivery redelivery) {
+public record DeadLetterResource(ClientResource clients, StoredQueues stored, Redelivery redelivery) {
 
     /** Dead letters of a client that can be delivered again. */
     private static final int MOST = 1_000;
@@ -48,7 +48,7 @@ record DeadLetterResource(ClientResource clients, StoredQueues stored, Redeliver
      */
     record Redelivered(String client, int messages, int expired, int failed) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/clients/{id}/deadletters", Role.VIEWER, this::list),
                 Route.post("/clients/{id}/deadletters/redeliver", Role.OPERATOR, this::redeliverAll),

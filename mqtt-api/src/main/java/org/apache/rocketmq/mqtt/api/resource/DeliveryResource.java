@@ -5,18 +5,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
+import org.apache.rocketmq.mqtt.api.diagnosis.Explanation;
+import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
-import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
 /** Why a client received a message, or did not. */
-record DeliveryResource(MessageResource messages, ClientResource clients, Diagnosis diagnosis) {
+public record DeliveryResource(MessageResource messages, ClientResource clients, Diagnosis diagnosis) {
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.get("/messages/{id}/deliveries", Role.VIEWER, this::explain));
     }
 

@@ -33,7 +33,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
 /** What recently happened to clients: each gateway remembers its own part. */
-final class HistoryResource {
+public final class HistoryResource {
 
     private static final String CONNECTS = "connects";
     private static final String WITHOUT_DISCONNECT = "withoutDisconnect";
@@ -108,7 +108,7 @@ final class HistoryResource {
 
     record DeniedPage(List<Denied> items, List<Unreached> unreached) {}
 
-    HistoryResource(History history, GatewayCalls calls) {
+    public HistoryResource(History history, GatewayCalls calls) {
         String self = calls.nodes().self();
         client = calls.define(
                 "history.client",
@@ -139,7 +139,7 @@ final class HistoryResource {
         return CompletableFuture.completedStage(value);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/clients/{id}/events", Role.VIEWER, this::events),
                 Route.get("/top/reconnects", Role.VIEWER, this::reconnects),

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -13,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the messages in flight to a client, which the gateway does not keep in memory. */
-record InflightReader(LightQueues queues) {
+public record InflightReader(LightQueues queues) {
 
     /**
      * A message that was sent and not acknowledged.
@@ -34,15 +35,10 @@ record InflightReader(LightQueues queues) {
     /** Never fails. */
     CompletionStage<List<InflightMessage>> read(List<Delivery> deliveries, Map<Integer, Long> sentAtMillis) {
         List<CompletableFuture<InflightMessage>> all = deliveries.stream()
-                .map(each -> read(each, sentAt(each, sentAtMillis)).toCompletableFuture())
+                .map(each -> read(each, Progress.sentAt(each, sentAtMillis)).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
                 .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
-    }
-
-    static @Nullable Instant sentAt(Delivery delivery, Map<Integer, Long> millisByPacketId) {
-        Long millis = millisByPacketId.get(delivery.packetId());
-        return millis == null ? null : Instant.ofEpochMilli(millis);
     }
 
     private CompletionStage<InflightMessage> read(Delivery delivery, @Nullable Instant sentAt) {

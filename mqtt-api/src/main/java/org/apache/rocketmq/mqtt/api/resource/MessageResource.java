@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 
 /** Stored messages, who receives those of a topic, and who is behind. */
-record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOperations operations) {
+public record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOperations operations) {
 
     /** Brokers index a new message a little later. */
     static final int INDEX_MILLIS = 500;
@@ -38,7 +38,7 @@ record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOper
 
     record TopPage(List<TopClient> items, List<Unreached> unreached) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/messages/{id}", Role.VIEWER, this::message),
                 Route.get("/subscribers", Role.VIEWER, this::subscribers),

@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
 import org.jspecify.annotations.Nullable;
 
 /** Moves the position of a stored session: to now, to skip waiting messages, or to a time, to get some again. */
-record PositionResource(ClientResource clients, PositionMoves moves) {
+public record PositionResource(ClientResource clients, PositionMoves moves) {
 
     private static final String NOW = "now";
     private static final String EXPECTED = "now, or a time in the past such as 2026-01-31T00:00:00Z";
@@ -33,7 +33,7 @@ record PositionResource(ClientResource clients, PositionMoves moves) {
 
     record PositionRequest(@Nullable String to) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.put("/clients/{id}/position", Role.OPERATOR, this::move).withAuditedBody());
     }

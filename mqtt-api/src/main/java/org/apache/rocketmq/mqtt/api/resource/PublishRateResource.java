@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 
 /** The connected clients that publish most. */
-final class PublishRateResource {
+public final class PublishRateResource {
 
     private static final String MESSAGES = "messages";
     private static final String BYTES = "bytes";
@@ -37,7 +37,7 @@ final class PublishRateResource {
     record PublisherPage(List<Publisher> items, List<Unreached> unreached) {}
 
     /** @param clients the clients of this gateway; fails while the gateway starts */
-    PublishRateResource(Supplier<ConnectedClients> clients, GatewayCalls calls) {
+    public PublishRateResource(Supplier<ConnectedClients> clients, GatewayCalls calls) {
         String self = calls.nodes().self();
         fastest = calls.define(
                 "clients.rate",
@@ -66,7 +66,7 @@ final class PublishRateResource {
         return all.stream().sorted(order.reversed()).limit(most).toList();
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(Route.get("/top/rate", Role.VIEWER, this::list));
     }
 

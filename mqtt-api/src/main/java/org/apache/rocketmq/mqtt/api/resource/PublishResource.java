@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
-record PublishResource(Publisher publisher, String directTopic) {
+public record PublishResource(Publisher publisher, String directTopic) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -36,7 +36,7 @@ record PublishResource(Publisher publisher, String directTopic) {
 
     record BulkResult(List<BulkItem> items, int failed) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.post("/publish", Role.PUBLISHER, this::publish),
                 Route.post("/publish/bulk", Role.PUBLISHER, this::bulk));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Stores messages of the API. Access rules see the name of the token as the user and {@code $api/NAME} as the client;
  * they do not apply to admins, who can change them. Safe for any thread.
  */
-final class Publisher {
+public final class Publisher {
 
     private final PublishStore store;
     private final MessageArchive archive;
@@ -56,7 +56,7 @@ final class Publisher {
         public void finished() {}
     }
 
-    Publisher(PublishStore store, MessageArchive archive, Authorizer authorizer) {
+    public Publisher(PublishStore store, MessageArchive archive, Authorizer authorizer) {
         this.store = store;
         this.archive = archive;
         this.authorizer = authorizer;

@@ -22,14 +22,14 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.jspecify.annotations.Nullable;
 
 /** Retained messages. Changes have no effect on present subscribers. */
-record RetainedResource(RetainedStore store, MessageArchive archive) {
+public record RetainedResource(RetainedStore store, MessageArchive archive) {
 
     /** Weight of the messages that are read at once. */
     private static final int PAGE_BYTES = 1 << 20;
 
     record RetainedPage(List<MessageView> items, @Nullable String next) {}
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/retained", Role.VIEWER, this::list),
                 Route.get(

@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
  * Moves and deletes sessions. The gateway of a connected client does it, because only that one can keep the connection open
  * until the change is stored, and tell it from a takeover. If it does not answer, this gateway does it.
  */
-final class SessionChanges {
+public final class SessionChanges {
 
     private final String self;
     private final Operation<Done, Done> probe;
@@ -32,7 +32,7 @@ final class SessionChanges {
 
     record Done() {}
 
-    SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients) {
+    public SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients) {
         self = calls.nodes().self();
         probe = calls.define("sessions.probe", Done.class, Done.class, CompletableFuture::completedStage);
         move = calls.define("sessions.move", Move.class, Done.class, request -> {

@@ -12,11 +12,11 @@ import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
 
 /** Signs users of the web console in and out. The browser keeps the token, so any gateway can answer it. */
-final class SessionResource {
+public final class SessionResource {
 
     private SessionResource() {}
 
-    static List<Route> routes() {
+    public static List<Route> routes() {
         return List.of(
                 Route.put("/session", Role.VIEWER, request -> {
                     String token = Objects.requireNonNull(Credentials.tokenOf(request.header()));

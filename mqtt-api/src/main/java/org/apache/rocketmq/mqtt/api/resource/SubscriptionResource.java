@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Shows new messages of a topic filter for a limited time. The subscription is at the gateway that got the first request;
  * the others ask it, because a load balancer may send them the next ones.
  */
-final class SubscriptionResource {
+public final class SubscriptionResource {
 
     private static final int MAX_OPEN = 10;
     private static final int DEFAULT_SECONDS = 300;
@@ -83,7 +83,7 @@ final class SubscriptionResource {
         }
     }
 
-    SubscriptionResource(GatewayCalls calls, RouteTable routeTable, LightQueues queues) {
+    public SubscriptionResource(GatewayCalls calls, RouteTable routeTable, LightQueues queues) {
         this.calls = calls;
         this.routeTable = routeTable;
         this.queues = queues;
@@ -91,7 +91,7 @@ final class SubscriptionResource {
         end = calls.define("subscription.end", EndRequest.class, Ended.class, this::end);
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.post("/subscriptions", Role.OPERATOR, this::subscribe),
                 Route.get("/subscriptions/{id}", Role.OPERATOR, this::read),

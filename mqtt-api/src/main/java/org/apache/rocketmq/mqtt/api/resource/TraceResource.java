@@ -26,7 +26,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.jspecify.annotations.Nullable;
 
 /** Traces of clients and topics. Each gateway records the steps of its own clients. */
-final class TraceResource {
+public final class TraceResource {
 
     private static final Duration USUAL = Duration.ofHours(1);
     private static final Duration LONGEST = Duration.ofHours(12);
@@ -93,7 +93,7 @@ final class TraceResource {
 
     record DeletedTrace(String name, List<Unreached> unreached) {}
 
-    TraceResource(Traces traces, GatewayCalls calls) {
+    public TraceResource(Traces traces, GatewayCalls calls) {
         this.traces = traces;
         this.self = calls.nodes().self();
         start = calls.define("traces.start", Trace.class, Done.class, trace -> {
@@ -135,7 +135,7 @@ final class TraceResource {
                 .toList();
     }
 
-    List<Route> routes() {
+    public List<Route> routes() {
         return List.of(
                 Route.get("/traces", Role.VIEWER, request -> list()),
                 Route.get("/traces/{name}", Role.VIEWER, this::show),

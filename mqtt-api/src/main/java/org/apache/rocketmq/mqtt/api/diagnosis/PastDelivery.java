@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Change;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Connection;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Move;
-import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Change;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Connection;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Move;
+import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;

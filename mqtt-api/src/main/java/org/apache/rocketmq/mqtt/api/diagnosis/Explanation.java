@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import com.google.gson.annotations.SerializedName;
 import java.time.Instant;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param ahead messages of the same subscription and broker that the client gets before this one
  * @param sentAt since when the message is in flight
  */
-record Explanation(
+public record Explanation(
         String client,
         Verdict verdict,
         String text,
@@ -23,7 +23,7 @@ record Explanation(
         @Nullable Instant sentAt) {
 
     /** The further down, the better for the client. */
-    enum Verdict {
+    public enum Verdict {
         @SerializedName("not_stored")
         NOT_STORED,
         @SerializedName("no_subscription")
@@ -52,7 +52,7 @@ record Explanation(
         DELIVERED
     }
 
-    static Explanation of(ClientId client, Verdict verdict, String text) {
+    public static Explanation of(ClientId client, Verdict verdict, String text) {
         return new Explanation(client.value(), verdict, text, null, null, null);
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param positions by light queue
  * @param inflight the first {@link #MAX_INFLIGHT} messages of light queues that are not acknowledged
  */
-record Progress(
+public record Progress(
         @Nullable Instant connectedAt,
         List<Subscription> subscriptions,
         Map<String, QueuePosition> positions,
@@ -30,16 +30,16 @@ record Progress(
 
     static final int MAX_INFLIGHT = 1_000;
 
-    record Subscription(String filter, int qos, boolean noLocal) {}
+    public record Subscription(String filter, int qos, boolean noLocal) {}
 
     /** @param at null if an earlier connection sent the message first */
-    record Sent(
+    public record Sent(
             String queue,
             String broker,
             long position,
             @Nullable Instant at) {}
 
-    static Progress of(ConnectedClients.Details session) {
+    public static Progress of(ConnectedClients.Details session) {
         Map<String, QueuePosition> positions = new HashMap<>();
         session.positions().forEach((queue, position) -> positions.put(queue.value(), position));
         return new Progress(
@@ -51,7 +51,7 @@ record Progress(
                 sent(session.inflight(), session.sentAtMillis()));
     }
 
-    static Progress of(SessionState session) {
+    public static Progress of(SessionState session) {
         Map<String, QueuePosition> positions = new HashMap<>();
         session.positions()
                 .forEach((queue, next) ->
@@ -66,6 +66,12 @@ record Progress(
                 sent(session.inflight(), Map.of()));
     }
 
+    /** Null if an earlier connection sent the message first. */
+    public static @Nullable Instant sentAt(Delivery delivery, Map<Integer, Long> millisByPacketId) {
+        Long millis = millisByPacketId.get(delivery.packetId());
+        return millis == null ? null : Instant.ofEpochMilli(millis);
+    }
+
     private static Subscription subscription(TopicFilter filter, Qos qos, SubscriptionOptions options) {
         return new Subscription(filter.value(), qos.level(), options.noLocal());
     }
@@ -74,11 +80,7 @@ record Progress(
         List<Sent> sent = new ArrayList<>();
         for (Delivery each : deliveries) {
             if (each.source() instanceof Delivery.Queued queued && sent.size() < MAX_INFLIGHT) {
-                sent.add(new Sent(
-                        queued.queue().value(),
-                        queued.broker(),
-                        queued.place(),
-                        InflightReader.sentAt(each, sentAtMillis)));
+                sent.add(new Sent(queued.queue().value(), queued.broker(), queued.place(), sentAt(each, sentAtMillis)));
             }
         }
         return sent;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Copies;
-import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Copy;
-import org.apache.rocketmq.mqtt.api.resource.CopyFinder.Purpose;
-import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copies;
+import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copy;
+import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Purpose;
+import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
  * Finds out why a client received a message, or did not, without earlier tracing. A message has a place in the light
  * queue of each matching filter, and the client has a position there. {@link Evidence} tells what happened before.
  */
-record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidence) {
+public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidence) {
 
     /** Subscriptions of the client that are examined. Each takes several requests to RocketMQ. */
     private static final int MAX_MATCHES = 10;
@@ -34,14 +34,14 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
     private static final String NO_POSITION = "The position of the client in the queue of the message is not known.";
 
     /** A client that is connected or has a stored session. Its progress must be read before the evidence. */
-    record Known(ClientDirectory.Entry entry, Progress progress) {
+    public record Known(ClientDirectory.Entry entry, Progress progress) {
 
         ClientId id() {
             return entry.client();
         }
     }
 
-    CompletionStage<Explanation> explain(Known client, Found message) {
+    public CompletionStage<Explanation> explain(Known client, Found message) {
         return past(client, message).thenCompose(past -> explain(client, message, past));
     }
 
@@ -50,7 +50,7 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
                 .thenApply(remembered -> new PastDelivery(message, remembered));
     }
 
-    CompletionStage<Explanation> explainWithoutSession(ClientId client, Found message) {
+    public CompletionStage<Explanation> explainWithoutSession(ClientId client, Found message) {
         return evidence.find(client, false, message)
                 .thenApply(remembered -> new PastDelivery(message, remembered).withoutSession(client));
     }
@@ -120,7 +120,8 @@ record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidenc
         if (match.isExcludedByNoLocal()) {
             return match.is(Verdict.SKIPPED, Match.OWN);
         }
-        Instant awaySince = Client.of(match.client().entry(), null).disconnectedAt();
+        ClientDirectory.Entry entry = match.client().entry();
+        Instant awaySince = entry.node() == null ? Instant.ofEpochMilli(entry.endedAtMillis()) : null;
         if (match.isAtMostOnce() && awaySince != null) {
             return awaySince.isBefore(match.storedAt())
                     ? match.is(Verdict.WAS_AWAY, Match.WAS_AWAY)

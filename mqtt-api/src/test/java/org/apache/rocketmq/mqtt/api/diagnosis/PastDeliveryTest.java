@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Change;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Connection;
-import org.apache.rocketmq.mqtt.api.resource.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Change;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Connection;
+import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;

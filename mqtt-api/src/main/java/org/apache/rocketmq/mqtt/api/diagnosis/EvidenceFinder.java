@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,12 +12,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.LostGateways;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Change;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Connection;
+import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Move;
 import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.Omissions;
 import org.apache.rocketmq.mqtt.api.history.SubscriptionHistory;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Change;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Connection;
-import org.apache.rocketmq.mqtt.api.resource.Evidence.Move;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -27,7 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 
 /** Asks all gateways what they remember of a client and a message. */
-final class EvidenceFinder {
+public final class EvidenceFinder {
 
     private final History history;
     private final Omissions omissions;
@@ -49,7 +49,7 @@ final class EvidenceFinder {
             long position,
             long storedAtMillis) {}
 
-    EvidenceFinder(History history, Omissions omissions, GatewayCalls calls) {
+    public EvidenceFinder(History history, Omissions omissions, GatewayCalls calls) {
         this.history = history;
         this.omissions = omissions;
         lost = calls.lost();

@@ -1,20 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
+import org.apache.rocketmq.mqtt.api.diagnosis.EvidenceFinder;
+import org.apache.rocketmq.mqtt.api.diagnosis.FormerStarts;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.resource.AccessResource;
+import org.apache.rocketmq.mqtt.api.resource.Backlog;
+import org.apache.rocketmq.mqtt.api.resource.BanResource;
+import org.apache.rocketmq.mqtt.api.resource.BrokerResource;
+import org.apache.rocketmq.mqtt.api.resource.ClientList;
+import org.apache.rocketmq.mqtt.api.resource.ClientOperations;
+import org.apache.rocketmq.mqtt.api.resource.ClientResource;
+import org.apache.rocketmq.mqtt.api.resource.Contract;
+import org.apache.rocketmq.mqtt.api.resource.DeadLetterResource;
+import org.apache.rocketmq.mqtt.api.resource.DeliveryResource;
+import org.apache.rocketmq.mqtt.api.resource.HistoryResource;
+import org.apache.rocketmq.mqtt.api.resource.InflightReader;
+import org.apache.rocketmq.mqtt.api.resource.MessageResource;
+import org.apache.rocketmq.mqtt.api.resource.PositionResource;
+import org.apache.rocketmq.mqtt.api.resource.PublishRateResource;
+import org.apache.rocketmq.mqtt.api.resource.PublishResource;
+import org.apache.rocketmq.mqtt.api.resource.Publisher;
+import org.apache.rocketmq.mqtt.api.resource.RetainedResource;
+import org.apache.rocketmq.mqtt.api.resource.SessionChanges;
+import org.apache.rocketmq.mqtt.api.resource.SessionResource;
+import org.apache.rocketmq.mqtt.api.resource.SubscriptionResource;
+import org.apache.rocketmq.mqtt.api.resource.TraceResource;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 
 /** Creates all resources, some of which share their questions to other gateways. */
-public final class Resources {
+final class Resources {
 
     private Resources() {}
 
-    public static List<Route> routes(ApiPorts ports, Access access, GatewayCalls calls) {
+    static List<Route> routes(ApiPorts ports, Access access, GatewayCalls calls) {
         ClientOperations operations = new ClientOperations(calls, ports.clients(), ports.queues());
         Backlog backlog = new Backlog(ports.queues(), ports.storedQueues());
         List<Route> routes = new ArrayList<>(List.of(Contract.route()));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.api.resource;
+package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 
 /** Tells gateways of an earlier release since when a client subscribes to a filter. Their diagnosis relies on it. */
-record FormerStarts(History history) {
+public record FormerStarts(History history) {
 
     record Question(String client, String filter, String broker) {}
 
@@ -22,7 +22,7 @@ record FormerStarts(History history) {
     /** @param since there may have been others before this time */
     record Starts(List<Start> items, Instant since) {}
 
-    void serve(GatewayCalls calls) {
+    public void serve(GatewayCalls calls) {
         calls.define(
                 "history.starts",
                 Question.class,
