@@ -4,8 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.check;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.ds.StoreSettings;
-import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
+import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
@@ -42,20 +41,10 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         settings.warnings().forEach(out::println);
-        return examine(settings.store(), settings.nameServerSetting(), out);
-    }
-
-    private static int examine(StoreSettings store, String nameServerSetting, PrintStream out) {
-        NameServers nameServers = NameServers.ask(store.nameServers(), store.access());
-        if (nameServers.servers().isEmpty()) {
-            out.println(nameServers.describeProblem(nameServerSetting));
-            return UNREACHABLE;
-        }
-        try (ClusterInspection inspection = new ClusterInspection(nameServers.answering(), store.access())) {
-            Report report = new ClusterCheck(store, nameServers, inspection).run();
-            report.lines().forEach(out::println);
-            out.flush();
-            return report.hasPassed() ? PASSED : TO_BE_CHANGED;
-        }
+        return switch (ClusterCheck.run(settings.store(), settings.nameServerSetting(), out)) {
+            case PASSED -> PASSED;
+            case TO_BE_CHANGED -> TO_BE_CHANGED;
+            case UNREACHABLE -> UNREACHABLE;
+        };
     }
 }

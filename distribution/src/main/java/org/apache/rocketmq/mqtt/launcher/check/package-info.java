@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks whether a RocketMQ cluster is ready for a gateway, and explains the necessary changes. */
+/** The command that checks the configured RocketMQ cluster. */
 @NullMarked
 package org.apache.rocketmq.mqtt.launcher.check;
 

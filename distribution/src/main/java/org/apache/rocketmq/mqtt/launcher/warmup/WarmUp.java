@@ -10,6 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.MemoryMetadata;
+import org.apache.rocketmq.mqtt.common.internal.MemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -24,6 +26,7 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.cs.warmup.WarmUpClient;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
@@ -42,9 +45,7 @@ public final class WarmUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-    private static final int CLIENTS = 2;
     private static final int ROUNDS = 30;
-    private static final int MESSAGES_PER_ROUND = 10;
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final CompletableFuture<Void> done;
@@ -104,7 +105,7 @@ public final class WarmUp {
             try (MqttServer server =
                     new MqttServer(serverSettings(), ports(store, routes, metadata, node, pauses, meters))) {
                 server.start();
-                exchange(server.address(), ROUNDS, done);
+                WarmUpClient.exchange(server.address(), ROUNDS, done);
                 done.complete(null);
             }
         } catch (IOException | RuntimeException e) {
@@ -116,20 +117,7 @@ public final class WarmUp {
 
     /** Sends messages through an MQTT server that accepts everybody. */
     public static void exchange(InetSocketAddress server, int rounds) throws IOException {
-        exchange(server, rounds, new CompletableFuture<>());
-    }
-
-    /** @param end ends the exchange early when it completes */
-    private static void exchange(InetSocketAddress server, int rounds, CompletableFuture<Void> end) throws IOException {
-        try (WarmUpClient older = new WarmUpClient(server, 4, "warm-up/4");
-                WarmUpClient newer = new WarmUpClient(server, 5, "warm-up/5")) {
-            for (int round = 0; round < rounds && !end.isDone(); round++) {
-                older.publish(MESSAGES_PER_ROUND);
-                newer.publish(MESSAGES_PER_ROUND);
-                older.awaitAll(MESSAGES_PER_ROUND);
-                newer.awaitAll(MESSAGES_PER_ROUND);
-            }
-        }
+        WarmUpClient.exchange(server, rounds, new CompletableFuture<>());
     }
 
     private static StoreSettings storeSettings(String nameServer) {
@@ -162,7 +150,7 @@ public final class WarmUp {
                 .with(settings -> {
                     settings.listeners = List.of(Listener.tcp("warm-up", "127.0.0.1", 0));
                     settings.eventLoops = 1;
-                    settings.maxConnections = CLIENTS;
+                    settings.maxConnections = WarmUpClient.CLIENTS;
                     settings.closeTimeout = Duration.ofMillis(100);
                     settings.overload = new OverloadSettings(0, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO);
                 })

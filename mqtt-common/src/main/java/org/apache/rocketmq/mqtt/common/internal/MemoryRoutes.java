@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.warmup;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.List;
 import java.util.Set;
@@ -13,8 +13,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 
-/** The filters of a few clients, each with one subscriber. Safe for any thread. */
-final class MemoryRoutes implements RouteTable {
+/** Routes for the warm-up of a gateway: the filters of a few clients, each with one subscriber. Safe for any thread. */
+public final class MemoryRoutes implements RouteTable {
 
     private final Set<TopicFilter> filters = ConcurrentHashMap.newKeySet();
     private final List<RouteListener> listeners = new CopyOnWriteArrayList<>();

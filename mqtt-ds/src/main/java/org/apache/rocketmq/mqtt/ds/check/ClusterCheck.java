@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.check;
+package org.apache.rocketmq.mqtt.ds.check;
 
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,12 +16,13 @@ import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Row;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Section;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Step;
+import org.apache.rocketmq.mqtt.ds.check.BrokerSteps.Denial;
+import org.apache.rocketmq.mqtt.ds.check.Report.Row;
+import org.apache.rocketmq.mqtt.ds.check.Report.Section;
+import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 
 /** Checks all brokers of a cluster with the settings of a gateway. One thread uses it, and waits for the brokers. */
-final class ClusterCheck {
+public final class ClusterCheck {
 
     private final StoreSettings settings;
     private final NameServers nameServers;
@@ -29,17 +31,40 @@ final class ClusterCheck {
     private final List<Section> sections = new ArrayList<>();
     private final Map<String, Denial> denied = new LinkedHashMap<>(); // by cluster
 
-    /** A request that a broker refused because the user has no right to it. */
-    record Denial(BrokerFacts broker, String answer) {}
+    public enum Result {
+        PASSED,
+        TO_BE_CHANGED,
+        /** No name server answers, or it knows no broker. */
+        UNREACHABLE
+    }
 
     /** @param inspection uses all name servers that answer */
-    ClusterCheck(StoreSettings settings, NameServers nameServers, ClusterInspection inspection) {
+    private ClusterCheck(StoreSettings settings, NameServers nameServers, ClusterInspection inspection) {
         this.settings = settings;
         this.nameServers = nameServers;
         this.inspection = inspection;
     }
 
-    Report run() {
+    /**
+     * Prints what it finds, and the necessary changes. Does not change settings.
+     *
+     * @param nameServerSetting what the user has to change for other name servers
+     */
+    public static Result run(StoreSettings store, String nameServerSetting, PrintStream out) {
+        NameServers nameServers = NameServers.ask(store.nameServers(), store.access());
+        if (nameServers.servers().isEmpty()) {
+            out.println(nameServers.describeProblem(nameServerSetting));
+            return Result.UNREACHABLE;
+        }
+        try (ClusterInspection inspection = new ClusterInspection(nameServers.answering(), store.access())) {
+            Report report = new ClusterCheck(store, nameServers, inspection).report();
+            report.lines().forEach(out::println);
+            out.flush();
+            return report.hasPassed() ? Result.PASSED : Result.TO_BE_CHANGED;
+        }
+    }
+
+    private Report report() {
         sections.add(new Section("name servers", nameServers.rows()));
         Map<Server, String> silent = new HashMap<>();
         for (Server server : nameServers.servers()) {

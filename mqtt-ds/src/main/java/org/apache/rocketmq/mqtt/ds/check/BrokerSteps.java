@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.check;
+package org.apache.rocketmq.mqtt.ds.check;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +8,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
-import org.apache.rocketmq.mqtt.launcher.check.ClusterCheck.Denial;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Step;
+import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 
 /** The changes that the brokers need for a gateway. */
 final class BrokerSteps {
@@ -23,6 +22,9 @@ final class BrokerSteps {
             "messageIndexEnable",
             "indexFileReadEnable",
             "enablePropertyFilter");
+
+    /** A request that a broker refused because the user has no right to it. */
+    record Denial(BrokerFacts broker, String answer) {}
 
     private BrokerSteps() {}
 

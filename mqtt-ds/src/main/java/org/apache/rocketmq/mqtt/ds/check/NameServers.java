@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.check;
+package org.apache.rocketmq.mqtt.ds.check;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Row;
+import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 
 /** The brokers that each name server knows. A gateway may ask any of them, so all must know the same brokers. */
 final class NameServers {

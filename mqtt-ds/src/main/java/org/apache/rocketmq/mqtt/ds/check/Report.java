@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.check;
+package org.apache.rocketmq.mqtt.ds.check;
 
 import java.util.ArrayList;
 import java.util.List;

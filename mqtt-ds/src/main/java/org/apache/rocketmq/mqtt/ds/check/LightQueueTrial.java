@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.check;
+package org.apache.rocketmq.mqtt.ds.check;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.ds.broker.TrialCalls;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.TrialResult;
-import org.apache.rocketmq.mqtt.launcher.check.Report.Row;
+import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 
 /**
  * Sends a message through a light queue of a broker and reads it again, as a gateway does. This also shows which rights

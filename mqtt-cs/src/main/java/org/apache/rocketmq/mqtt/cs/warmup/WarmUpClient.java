@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.warmup;
+package org.apache.rocketmq.mqtt.cs.warmup;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,13 +9,18 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A blocking MQTT client that receives its own messages. It knows only the packets that it needs, all shorter than 128
  * bytes. Used by one thread.
  */
-final class WarmUpClient implements AutoCloseable {
+public final class WarmUpClient implements AutoCloseable {
 
+    /** The connections of an {@link #exchange}. */
+    public static final int CLIENTS = 2;
+
+    private static final int MESSAGES_PER_ROUND = 10;
     private static final int CONNECT = 0x10;
     private static final int PUBLISH = 0x30;
     private static final int PUBACK = 0x40;
@@ -35,7 +40,7 @@ final class WarmUpClient implements AutoCloseable {
     private final OutputStream out;
 
     /** @param version 4 for MQTT 3.1.1, or 5 */
-    WarmUpClient(InetSocketAddress server, int version, String topic) throws IOException {
+    private WarmUpClient(InetSocketAddress server, int version, String topic) throws IOException {
         this.hasProperties = version == MQTT_5;
         this.topic = topic;
         try {
@@ -66,8 +71,25 @@ final class WarmUpClient implements AutoCloseable {
         }
     }
 
+    /**
+     * Sends messages of both versions of MQTT through a server that accepts all clients.
+     *
+     * @param end ends the exchange early when it completes
+     */
+    public static void exchange(InetSocketAddress server, int rounds, CompletableFuture<Void> end) throws IOException {
+        try (WarmUpClient older = new WarmUpClient(server, 4, "warm-up/4");
+                WarmUpClient newer = new WarmUpClient(server, 5, "warm-up/5")) {
+            for (int round = 0; round < rounds && !end.isDone(); round++) {
+                older.publish(MESSAGES_PER_ROUND);
+                newer.publish(MESSAGES_PER_ROUND);
+                older.awaitAll(MESSAGES_PER_ROUND);
+                newer.awaitAll(MESSAGES_PER_ROUND);
+            }
+        }
+    }
+
     /** Publishes messages at QoS 1. {@link #awaitAll} has to follow. */
-    void publish(int messages) throws IOException {
+    private void publish(int messages) throws IOException {
         for (int i = 1; i <= messages; i++) {
             int packetId = i;
             send(PUBLISH | QOS_1 << 1, body -> {
@@ -80,7 +102,7 @@ final class WarmUpClient implements AutoCloseable {
     }
 
     /** Returns when all messages are acknowledged and delivered. */
-    void awaitAll(int messages) throws IOException {
+    private void awaitAll(int messages) throws IOException {
         for (int expected = 2 * messages; expected > 0; expected--) {
             receive();
         }

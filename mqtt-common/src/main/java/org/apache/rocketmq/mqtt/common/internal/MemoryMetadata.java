@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.launcher.warmup;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.List;
 import java.util.Map;
@@ -22,8 +22,8 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts all changes and stores none. Assigns no duties. Safe for any thread. */
-final class MemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks, Duties {
+/** Metadata for the warm-up of a gateway. Accepts all changes and stores none. Assigns no duties. Safe for any thread. */
+public final class MemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks, Duties {
 
     private final AtomicLong epochs = new AtomicLong();
 
