@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
@@ -51,6 +52,7 @@ public final class Gateway implements Launch.Part {
             settings.extension().ifPresent(name -> context.register(extension(name)));
             context.refresh();
             Gateway gateway = new Gateway(context, settings);
+            gateway.storeWarnings().forEach(LOG::warn);
             GatewayState state = context.getBean(GatewayState.class);
             state.servesClients(context.getBean(MqttServer.class).clients());
             state.serve(gateway.urls());
@@ -116,7 +118,12 @@ public final class Gateway implements Launch.Part {
         List<String> lines = new ArrayList<>(List.of("version " + Version.text(), apiAccess()));
         lines.addAll(GatewayPages.brokers(context.getBean(DataServer.class)));
         allWarnings(settings).forEach(warning -> lines.add("WARN " + warning));
+        storeWarnings().forEach(warning -> lines.add("WARN " + warning));
         return lines;
+    }
+
+    private List<String> storeWarnings() {
+        return StoreDefaults.warnings(context.getBean(Ports.class));
     }
 
     /** For {@code bin/mqttctl}, which reads this line. The last value may contain blanks. */

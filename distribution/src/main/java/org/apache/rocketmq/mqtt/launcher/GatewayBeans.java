@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.api.history.History;
 import org.apache.rocketmq.mqtt.api.history.TracedEvents;
 import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -236,7 +237,7 @@ class GatewayBeans {
                 peers,
                 nodes,
                 stalls,
-                new TracedEvents(traces, history.before(clientEvents)),
+                ClientEventListeners.of(new TracedEvents(traces), history.before(clientEvents)),
                 traces);
     }
 

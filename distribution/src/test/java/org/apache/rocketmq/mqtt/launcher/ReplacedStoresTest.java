@@ -86,6 +86,13 @@ final class ReplacedStoresTest {
                     .isSubsetOf(MESSAGES.appended());
             assertThat(send(gateway, home, "GET", "/retained")).contains("replaced/1");
             client.disconnect();
+            assertThat(gateway.details())
+                    .filteredOn(line -> line.contains("does not override"))
+                    .as("only for stores of the extension")
+                    .allMatch(line -> line.startsWith("WARN extension: " + InMemoryMessageStore.class.getName()))
+                    .anyMatch(line -> line.endsWith(
+                            "MessageStore.append(Message, PublishHistory): subscribers get no messages from memory"))
+                    .noneMatch(line -> line.contains("appendOnce") || line.contains("see its Javadoc"));
         }
     }
 

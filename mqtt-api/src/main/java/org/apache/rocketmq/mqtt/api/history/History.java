@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.history;
 
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -39,6 +40,10 @@ public record History(
 
     /** Remembers events, and passes them on. */
     public ClientEvents before(ClientEvents next) {
+        return ClientEventListeners.of(listener(), next);
+    }
+
+    private ClientEvents listener() {
         return new ClientEvents() {
             @Override
             public boolean areUsed() {
@@ -47,49 +52,42 @@ public record History(
 
             @Override
             public boolean areSubscriptionsUsed() {
-                return next.areSubscriptionsUsed();
+                return false;
             }
 
             @Override
             public void add(ClientEvent event) {
                 events.add(event);
-                next.add(event);
             }
 
             @Override
             public void notSubscribed(ClientEvent event) {
                 events.add(event);
-                next.notSubscribed(event);
             }
 
             @Override
             public void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {
                 changesOf(isStored).started(client, filter, from);
-                next.subscriptionStarted(client, isStored, filter, from);
             }
 
             @Override
             public void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {
                 changesOf(isStored).changed(client, filter);
-                next.subscriptionChanged(client, isStored, filter);
             }
 
             @Override
             public void subscriptionEnded(ClientId client, boolean isStored, TopicFilter filter) {
                 changesOf(isStored).ended(client, filter);
-                next.subscriptionEnded(client, isStored, filter);
             }
 
             @Override
             public void sessionStarted(ClientId client, StartPoint from) {
                 storedSessions.started(client, null, from);
-                next.sessionStarted(client, from);
             }
 
             @Override
             public void denied(Authorizer.Person client, String action, String topic, Qos qos) {
                 denials.add(client, action, topic, qos);
-                next.denied(client, action, topic, qos);
             }
         };
     }

@@ -11,25 +11,18 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.model.TraceStep.Kind;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 
-/** Tells traces what happens to clients, and passes the events on. Safe for any thread. */
-public record TracedEvents(Tracer tracer, ClientEvents next) implements ClientEvents {
+/** Tells traces what happens to clients. Safe for any thread. */
+public record TracedEvents(Tracer tracer) implements ClientEvents {
 
     @Override
     public boolean areUsed() {
-        return tracer.isActive() || next.areUsed();
-    }
-
-    @Override
-    public boolean areSubscriptionsUsed() {
-        return tracer.isActive() || next.areSubscriptionsUsed();
+        return tracer.isActive();
     }
 
     @Override
@@ -37,7 +30,6 @@ public record TracedEvents(Tracer tracer, ClientEvents next) implements ClientEv
         if (tracer.isActive()) {
             trace(event);
         }
-        next.add(event);
     }
 
     private void trace(ClientEvent event) {
@@ -68,27 +60,6 @@ public record TracedEvents(Tracer tracer, ClientEvents next) implements ClientEv
             tracer.add(TraceStep.of(
                     Kind.NOT_SUBSCRIBED, event.client(), change.filter().value(), null, ""));
         }
-        next.notSubscribed(event);
-    }
-
-    @Override
-    public void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {
-        next.subscriptionStarted(client, isStored, filter, from);
-    }
-
-    @Override
-    public void subscriptionChanged(ClientId client, boolean isStored, TopicFilter filter) {
-        next.subscriptionChanged(client, isStored, filter);
-    }
-
-    @Override
-    public void subscriptionEnded(ClientId client, boolean isStored, TopicFilter filter) {
-        next.subscriptionEnded(client, isStored, filter);
-    }
-
-    @Override
-    public void sessionStarted(ClientId client, StartPoint from) {
-        next.sessionStarted(client, from);
     }
 
     private static String reasonOf(Disconnected change) {
@@ -103,6 +74,5 @@ public record TracedEvents(Tracer tracer, ClientEvents next) implements ClientEv
         if (tracer.isActive()) {
             tracer.add(TraceStep.of(Kind.DENIED, client.client(), topic, qos, action));
         }
-        next.denied(client, action, topic, qos);
     }
 }

@@ -18,7 +18,12 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
-/** The clients that are connected to this node, for operators. Safe for any thread; no method blocks. */
+/**
+ * The clients that are connected to this node, for operators. Safe for any thread; no method blocks.
+ *
+ * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
+ * ones belong in {@code common.internal}.
+ */
 public interface ConnectedClients {
 
     long count();

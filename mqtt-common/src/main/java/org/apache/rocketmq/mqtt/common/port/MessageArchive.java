@@ -8,7 +8,12 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
-/** Finds stored messages by their ids, for operators. Safe for any thread; no method blocks. */
+/**
+ * Finds stored messages by their ids, for operators. Safe for any thread; no method blocks.
+ *
+ * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
+ * ones belong in {@code common.internal}.
+ */
 public interface MessageArchive {
 
     /** {@link #lastRetained} searches so many of the latest messages in the queue of the topic. */

@@ -10,7 +10,12 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.jspecify.annotations.Nullable;
 
-/** Looks into light queues without a subscription, for operators. Never creates a queue. Safe for any thread. */
+/**
+ * Looks into light queues without a subscription, for operators. Never creates a queue. Safe for any thread.
+ *
+ * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
+ * ones belong in {@code common.internal}.
+ */
 public interface StoredQueues {
 
     /** The messages of a queue from a position on. Fails with category RETRY if a broker does not answer. */

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.cs.Ports;
+
+/**
+ * Finds the default methods that the stores of an extension do not override. They keep compiled plug-ins working, but
+ * with weaker guarantees, which the operator has to know.
+ */
+final class StoreDefaults {
+
+    /** What each default costs. */
+    private static final Map<String, String> EFFECTS = Map.of(
+            "MessageStore.append(Message, PublishHistory)", "subscribers get no messages from memory",
+            "LightQueues.canDeliver()", "subscriptions are granted even if no broker can deliver",
+            "LightQueues.currentPoint(long)",
+                    "messages of QoS 0 near the start of a connection can count for the wrong side of it",
+            "LightQueues.pointSince(long)", "late answers of brokers do not correct the start of a connection",
+            "SessionStore.claim(ClientId, boolean, Will, Map)", "a new session needs a second write for its positions",
+            "SessionStore.claim(ClaimRequest)", "the store does not learn the session expiry of MQTT 5.0 with a claim",
+            "SessionStore.writeTaken(Claim, List)",
+                    "two members of a shared subscription can get the same message of QoS 2",
+            "SessionStore.storesSentAhead()", "a client can get the last messages of a connection again");
+
+    /** It only calls another method, which each store has. */
+    private static final String SHORT_FORM = "MessageStore.appendOnce(Message, String, boolean)";
+
+    private StoreDefaults() {}
+
+    static List<String> warnings(Ports ports) {
+        return Stream.of(
+                        warnings(MessageStore.class, ports.store()),
+                        warnings(LightQueues.class, ports.queues()),
+                        warnings(RouteTable.class, ports.routes()),
+                        warnings(SessionStore.class, ports.sessions()),
+                        warnings(WillStore.class, ports.wills()),
+                        warnings(RetainedStore.class, ports.retained()),
+                        warnings(RetryStore.class, ports.retries()))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    static <T> List<String> warnings(Class<T> port, T store) {
+        return Stream.of(store.getClass().getMethods())
+                .filter(method -> method.isDefault() && method.getDeclaringClass() == port)
+                .map(StoreDefaults::nameOf)
+                .filter(name -> !name.equals(SHORT_FORM))
+                .sorted()
+                .map(name -> "extension: " + store.getClass().getName() + " does not override " + name + ": "
+                        + EFFECTS.getOrDefault(name, "see its Javadoc"))
+                .toList();
+    }
+
+    private static String nameOf(Method method) {
+        return method.getDeclaringClass().getSimpleName() + "." + method.getName()
+                + Stream.of(method.getParameterTypes())
+                        .map(Class::getSimpleName)
+                        .collect(Collectors.joining(", ", "(", ")"));
+    }
+}
