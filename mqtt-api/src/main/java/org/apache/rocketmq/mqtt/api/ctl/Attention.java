@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
+import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the clients that an operator should look at, and names the commands that list them. */
@@ -14,11 +15,10 @@ final class Attention {
 
     private static final List<String> COLUMNS = List.of("clients", "problem", "command");
 
-    /** The same numbers as in the web console. */
     private static final List<Problem> PROBLEMS = List.of(
-            new Problem("reconnects", "withoutDisconnect", 5, "reconnecting constantly"),
-            new Problem("denied", null, 1, "denied by the rules"),
-            new Problem("behind", null, 100, "slow"));
+            new Problem("reconnects", "withoutDisconnect", "reconnecting constantly"),
+            new Problem("denied", null, "denied by the rules"),
+            new Problem("behind", null, "slow"));
 
     private final ApiClient api;
 
@@ -26,9 +26,8 @@ final class Attention {
      * A list of clients.
      *
      * @param by the property that sorts the list and tells whether a client counts; null: value
-     * @param least the number from which on a client counts
      */
-    private record Problem(String list, @Nullable String by, long least, String text) {
+    private record Problem(String list, @Nullable String by, String text) {
 
         String command() {
             return "mqttctl top " + list + (by == null ? "" : " --by " + by);
@@ -38,7 +37,7 @@ final class Attention {
             return "/top/" + list + "?limit=1000" + (by == null ? "" : "&by=" + by);
         }
 
-        boolean has(JsonObject client) {
+        boolean has(JsonObject client, long least) {
             return client.get(by == null ? "value" : by).getAsDouble() >= least;
         }
     }
@@ -49,9 +48,10 @@ final class Attention {
 
     /** A row for each problem that clients have. */
     void print(Printer printer) throws IOException {
+        JsonObject limits = Contract.attention();
         JsonArray rows = new JsonArray();
         for (Problem problem : PROBLEMS) {
-            long clients = count(problem);
+            long clients = count(problem, limits.get(problem.list).getAsLong());
             if (clients > 0) {
                 JsonObject row = new JsonObject();
                 row.addProperty("clients", clients);
@@ -65,12 +65,12 @@ final class Attention {
         }
     }
 
-    private long count(Problem problem) throws IOException {
+    private long count(Problem problem, long least) throws IOException {
         Answer answer = api.send("GET", problem.path(), null);
         long clients = 0;
         if (answer.body().get("items") instanceof JsonArray items) {
             for (JsonElement item : items) {
-                clients += problem.has(item.getAsJsonObject()) ? 1 : 0;
+                clients += problem.has(item.getAsJsonObject(), least) ? 1 : 0;
             }
         }
         return clients;

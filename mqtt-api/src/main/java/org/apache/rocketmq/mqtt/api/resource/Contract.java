@@ -40,11 +40,20 @@ public final class Contract {
         }
     }
 
+    /** The numbers from which on a client needs attention, by name. The web console reads them from the document, too. */
+    public static JsonObject attention() {
+        return part("x-attention");
+    }
+
+    private static JsonObject part(String name) {
+        return JsonParser.parseString(new String(document(), StandardCharsets.UTF_8))
+                .getAsJsonObject()
+                .getAsJsonObject(name);
+    }
+
     /** Adds the query parameters that the document lists. @throws IllegalStateException if it lacks a route */
     public static List<Route> withParameters(List<Route> routes) {
-        JsonObject paths = JsonParser.parseString(new String(document(), StandardCharsets.UTF_8))
-                .getAsJsonObject()
-                .getAsJsonObject("paths");
+        JsonObject paths = part("paths");
         return routes.stream()
                 .map(route -> route.withParameters(parameters(operation(paths, route))))
                 .toList();

@@ -15,8 +15,12 @@ const INCLUDED = {
 const operations = new Map();
 let role = '';
 
-/** @param {{paths: Record<string, Record<string, any>>}} openapi */
+/** @type {Record<string, number>} The numbers from which on a client needs attention. */
+export const attention = {};
+
+/** @param {{paths: Record<string, Record<string, any>>, 'x-attention': Record<string, number>}} openapi */
 export function readContract(openapi) {
+  Object.assign(attention, openapi['x-attention']);
   operations.clear();
   for (const [path, verbs] of Object.entries(openapi.paths)) {
     for (const [method, operation] of Object.entries(verbs)) {

@@ -1,24 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Says in words what is wrong with a client, from the data of the API. */
+import { attention } from './contract.js';
 import { duration, secondsSince, visible } from './format.js';
 import { rich, t, word } from './texts.js';
 
 /** @typedef {import('../parts/verdict.js').Finding} Finding */
-
-/** The same times and numbers in which the gateway counts its top lists. */
-const RECENT_SECONDS = 600;
-const MANY_CONNECTS = 5;
-const MANY_TAKEOVERS = 2;
-/** Messages that wait for a shorter time are on their way. */
-const SLOW_SECONDS = 10;
-const MANY_WAITING = 100;
 
 /**
  * @param {{details: any, events: any, inflight: any}} data Parts that the gateway did not answer have no items.
  * @returns {Finding[]} The most important first, never empty.
  */
 export function diagnose({ details, events, inflight }) {
-  const recent = (events.items ?? []).filter(({ at }) => secondsSince(at) < RECENT_SECONDS);
+  const recent = (events.items ?? []).filter(({ at }) => secondsSince(at) < attention.recentSeconds);
   const found = [
     sharedId(recent) ?? reconnects(recent),
     denied(events.denials),
@@ -43,7 +36,7 @@ function state({ client, behind }) {
 function sharedId(events) {
   const takeovers = events.filter(({ kind, otherAddress }) => kind === 'disconnected' && otherAddress);
   const addresses = new Set(takeovers.flatMap(({ address, otherAddress }) => [address, otherAddress]));
-  if (takeovers.length < MANY_TAKEOVERS) return undefined;
+  if (takeovers.length < attention.takeovers) return undefined;
   const isOneAddress = addresses.size < 2;
   return {
     severity: 'error',
@@ -57,7 +50,7 @@ function reconnects(events) {
   const connects = events.filter(({ kind }) => kind === 'connected').length;
   const ends = events.filter(({ kind }) => kind === 'disconnected').map((event) => event.reason);
   const others = ends.filter((reason) => reason !== 'disconnect');
-  if (connects - (ends.length - others.length) < MANY_CONNECTS) return undefined;
+  if (connects - (ends.length - others.length) < attention.reconnects) return undefined;
   const reason = mostFrequent(others);
   return {
     severity: 'error',
@@ -89,7 +82,7 @@ function denied([last] = []) {
 function waiting({ client, behind }, [oldest] = []) {
   if (client.state !== 'connected' || behind === 0) return undefined;
   const seconds = oldest?.storedAt ? secondsSince(oldest.storedAt) : 0;
-  if (seconds < SLOW_SECONDS && behind < MANY_WAITING) return undefined;
+  if (seconds < attention.slowSeconds && behind < attention.behind) return undefined;
   return {
     severity: 'warning',
     text: t('diagnosis.slow', { n: behind }),

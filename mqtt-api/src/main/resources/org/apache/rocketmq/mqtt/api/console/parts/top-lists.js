@@ -2,7 +2,7 @@
 /** The lists of clients that probably need attention. */
 import { html } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
-import { offers } from '../core/contract.js';
+import { attention, offers } from '../core/contract.js';
 import { size, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { rich, t, word } from '../core/texts.js';
@@ -14,16 +14,15 @@ import { problemBox, unreachedNote } from './verdict.js';
  * @property {string} name
  * @property {string} operation
  * @property {string} [by] The property that sorts the list and tells who needs attention, in place of `value`.
- * @property {number} alarming The number from which on a client needs attention; `Infinity`: it never tells that.
  * @property {(item: any) => unknown} describe
  */
 
 /** @type {TopList[]} */
 const LISTS = [
-  { name: 'reconnects', operation: 'topReconnects', by: 'withoutDisconnect', alarming: 5, describe: describeReconnects },
-  { name: 'denied', operation: 'topDenied', alarming: 1, describe: describeDenied },
-  { name: 'behind', operation: 'topBehind', alarming: 100, describe: ({ value }) => t('top.behind.what', { n: value }) },
-  { name: 'rate', operation: 'topRate', alarming: Infinity, describe: describeRate },
+  { name: 'reconnects', operation: 'topReconnects', by: 'withoutDisconnect', describe: describeReconnects },
+  { name: 'denied', operation: 'topDenied', describe: describeDenied },
+  { name: 'behind', operation: 'topBehind', describe: ({ value }) => t('top.behind.what', { n: value }) },
+  { name: 'rate', operation: 'topRate', describe: describeRate },
 ];
 
 export const topLists = () => LISTS.filter(({ operation }) => offers(operation));
@@ -32,7 +31,7 @@ export const topLists = () => LISTS.filter(({ operation }) => offers(operation))
 export const loadTop = (list, limit, signal) => settled(call(list.operation, { limit, by: list.by }, { signal }));
 
 /** @param {TopList} list @param {any} item */
-export const needsAttention = ({ by = 'value', alarming }, item) => item[by] >= alarming;
+export const needsAttention = ({ by = 'value', name }, item) => item[by] >= attention[name];
 
 /** @param {TopList} list @param {any} page What `loadTop` returned. */
 export function topTable(list, page) {
@@ -58,7 +57,7 @@ function describeRate({ value, bytesPerSecond }) {
 /** Two devices with the same client id take the connection from each other, from different addresses. */
 function describeReconnects({ value, takeovers, addresses, reason }) {
   const text = t('top.reconnects.what', { n: value });
-  if (takeovers < 2 || addresses.length < 2) return reason ? `${text} ${t('top.reconnects.end', { reason: word('reason', reason) })}` : text;
+  if (takeovers < attention.takeovers || addresses.length < 2) return reason ? `${text} ${t('top.reconnects.end', { reason: word('reason', reason) })}` : text;
   return html`${text} <strong>${t('top.reconnects.shared', { addresses: addresses.join(', ') })}</strong>`;
 }
 

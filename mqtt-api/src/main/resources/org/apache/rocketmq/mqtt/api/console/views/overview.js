@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
+import { attention } from '../core/contract.js';
 import { number } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
@@ -15,7 +16,7 @@ export const overview = {
   every: 5000,
   title: () => t('nav.overview'),
   async load(params, signal, former) {
-    const lists = topLists().filter(({ alarming }) => alarming < Infinity);
+    const lists = topLists().filter(({ name }) => name in attention);
     const [cluster, ...pages] = await Promise.all([
       call('overview', {}, { signal }),
       ...lists.map((list) => loadTop(list, SHOWN, signal)),
