@@ -16,10 +16,14 @@ import java.util.Map;
 record Arguments(
         Command command, List<String> values, Map<String, String> options, String output, boolean isConfirmed) {
 
+    static final List<String> OUTPUTS = List.of("table", "json", "jsonl");
+
     /** @throws UsageException with the wrong argument */
     static Arguments parse(List<String> arguments) {
         Map<String, String> options = new LinkedHashMap<>();
-        List<String> words = Syntax.parse(arguments, options);
+        // loading picocli takes as long as the rest of a command
+        boolean hasOptions = arguments.stream().anyMatch(argument -> argument.startsWith("-"));
+        List<String> words = hasOptions ? Syntax.parse(arguments, options) : arguments;
         Command command = Commands.find(words);
         if (command == null) {
             throw new UsageException(String.join(" ", words) + ": no command (expected: one of mqttctl help)");
@@ -29,8 +33,8 @@ record Arguments(
             throw new UsageException(values.size() + " arguments (expected: mqttctl " + command.usage() + ")");
         }
         String output = options.getOrDefault("output", "table");
-        if (!Syntax.OUTPUTS.contains(output)) {
-            throw new UsageException("output: " + output + " (expected: " + String.join(", ", Syntax.OUTPUTS) + ")");
+        if (!OUTPUTS.contains(output)) {
+            throw new UsageException("output: " + output + " (expected: " + String.join(", ", OUTPUTS) + ")");
         }
         boolean isConfirmed = options.containsKey("yes");
         options.remove("output");

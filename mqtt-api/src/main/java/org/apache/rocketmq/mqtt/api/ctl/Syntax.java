@@ -17,8 +17,6 @@ import picocli.CommandLine.ParseResult;
 /** Describes the {@link Commands} to picocli, which reads command lines and writes the completion for shells. */
 final class Syntax {
 
-    static final List<String> OUTPUTS = List.of("table", "json", "jsonl");
-
     private static final String PROGRAM = "mqttctl";
     private static final String END_OF_OPTIONS = "--";
     private static final List<String> OF_ALL_COMMANDS = List.of("output", "yes");
@@ -97,7 +95,7 @@ final class Syntax {
 
     private static OptionSpec.Builder option(String name) {
         if (name.equals("output")) {
-            return OptionSpec.builder("-o", "--output").type(String.class).completionCandidates(OUTPUTS);
+            return OptionSpec.builder("-o", "--output").type(String.class).completionCandidates(Arguments.OUTPUTS);
         }
         return OptionSpec.builder("--" + name).type(Command.isFlag(name) ? boolean.class : String.class);
     }
