@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,24 @@ final class EmbeddedRestartTest {
             copy();
         }
         delete(after.resolve("state"), "");
+        check(MetaSettings.alone(after).with(OFTEN));
+    }
+
+    @Test
+    void backupOfABusyMemberHasAllAcknowledgedChanges() throws IOException, InterruptedException {
+        try (Embedded embedded = Embedded.start(MetaSettings.alone(before).with(OFTEN))) {
+            write(embedded.metadata);
+            try (MemberFiles files = MemberFiles.open(before)) {
+                for (int i = 0; i < 300; i++) { // the member deletes the snapshots that are being read
+                    done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("b", (long) i)));
+                }
+                for (Map.Entry<Path, InputStream> file : files.contents().entrySet()) {
+                    Path copy = after.resolve(file.getKey());
+                    Files.createDirectories(copy.getParent());
+                    Files.copy(file.getValue(), copy);
+                }
+            }
+        }
         check(MetaSettings.alone(after).with(OFTEN));
     }
 

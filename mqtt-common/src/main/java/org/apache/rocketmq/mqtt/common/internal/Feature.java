@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 /**
- * A format that gateways of earlier releases cannot read. A gateway uses it only while all live gateways support it. The
- * metadata stores the names, so they must never change.
+ * A format that gateways of earlier releases cannot read. A gateway uses it only while all live gateways support it. From
+ * then on, the metadata refuses gateways without it. The metadata stores the names, so they must never change.
  */
 public enum Feature {
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -33,11 +34,13 @@ final class MetaSessionStore implements SessionStore {
 
     private final MetaOperations meta;
     private final String node;
+    private final NodeLease lease;
     private final Consumer<DueWill> orphans;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
     /** @param orphans receives wills that are due to this node after a claim that failed for its caller */
-    MetaSessionStore(MetaOperations meta, String node, Consumer<DueWill> orphans) {
+    MetaSessionStore(MetaOperations meta, String node, NodeLease lease, Consumer<DueWill> orphans) {
+        this.lease = lease;
         this.meta = meta;
         this.node = node;
         this.orphans = orphans;
@@ -108,7 +111,7 @@ final class MetaSessionStore implements SessionStore {
 
     @Override
     public boolean storesSentAhead() {
-        return true;
+        return lease.offers(Feature.SENT_AHEAD);
     }
 
     @Override

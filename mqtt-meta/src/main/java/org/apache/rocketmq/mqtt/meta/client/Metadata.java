@@ -75,7 +75,7 @@ public final class Metadata implements AutoCloseable {
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler);
         this.meta = new MetaOperations(client, routePoller, new RouteBarrier(transport, meters, scheduler));
         this.wills = new MetaWillStore(meta, node, lease::incarnation);
-        this.sessions = new MetaSessionStore(meta, node, wills::report);
+        this.sessions = new MetaSessionStore(meta, node, lease, wills::report);
         this.retained = new MetaRetainedStore(meta, node);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis());
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
@@ -128,6 +128,14 @@ public final class Metadata implements AutoCloseable {
 
     private void hasWills() {
         wills.query();
+    }
+
+    /**
+     * Keeps this node and its cluster from using formats that the earlier release cannot read. Call this before the
+     * start. It has no effect if the cluster already uses them.
+     */
+    public void holdFeatures() {
+        lease.holdFeatures();
     }
 
     /** Registers a listener before the start for failures that need a restart. Any thread calls it, once or more. */

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -43,6 +44,9 @@ final class NodeLease implements AutoCloseable {
     /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
     private volatile long renewedAt;
 
+    /** What this node tells the others that it supports. */
+    private volatile Set<String> features = FEATURES;
+
     private volatile boolean isHeld;
     private volatile boolean joined;
     private volatile boolean hasLeft;
@@ -68,6 +72,15 @@ final class NodeLease implements AutoCloseable {
         this.renewal = scheduler.every(Math.max(20, leaseMillis / 3), this::renew);
     }
 
+    /** Joins like a node of the earlier release, unless the cluster already uses features. */
+    void holdFeatures() {
+        features = Set.of();
+    }
+
+    boolean offers(Feature feature) {
+        return features.contains(feature.name());
+    }
+
     long incarnation() {
         return incarnation;
     }
@@ -82,8 +95,19 @@ final class NodeLease implements AutoCloseable {
 
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
     CompletionStage<Outcome> join(String gone) {
+        return sendJoin(gone).thenCompose(outcome -> {
+            if (features.isEmpty() && outcome.result() instanceof Result.Refused) {
+                LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
+                features = FEATURES;
+                return sendJoin(gone);
+            }
+            return CompletableFuture.completedStage(outcome);
+        });
+    }
+
+    private CompletionStage<Outcome> sendJoin(String gone) {
         long sentAt = System.nanoTime();
-        return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, FEATURES))
+        return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, features))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.Done) {
                         renewed(sentAt);

@@ -50,8 +50,8 @@ final class GroupFinder {
      * @throws GatewayException FATAL if the folder and the configuration do not match
      */
     Optional<GroupFile> findInFolder() throws IOException {
-        Optional<RaftLogFolder> log = RaftLogFolder.find(directory.resolve("raft"));
         Optional<GroupFile> kept = GroupFile.load(directory);
+        Optional<RaftLogFolder> log = RaftLogFolder.find(directory, kept);
         if (log.isEmpty() && kept.isEmpty()) {
             return configured.size() == 1 ? Optional.of(GroupFile.startedWith(configured)) : Optional.empty();
         }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -10,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,11 +36,13 @@ final class LiveState {
     /** A marker file: the next start must not open this state. */
     private final Path damagedMarker;
 
+    private final Path memberFolder;
     private final Runnable routesChanged;
     private volatile @Nullable MetaState state;
 
-    LiveState(Path directory, Runnable routesChanged) {
-        this.directory = directory;
+    LiveState(Path memberFolder, Runnable routesChanged) {
+        this.memberFolder = memberFolder;
+        this.directory = memberFolder.resolve("state");
         this.damagedMarker = directory.resolveSibling(directory.getFileName() + ".distrusted");
         this.routesChanged = routesChanged;
     }
@@ -54,7 +58,18 @@ final class LiveState {
         }
         opened.onRouteChange(routesChanged);
         state = opened;
+        opened.onFormat(this::recordFormat);
         routesChanged.run();
+    }
+
+    private void recordFormat(int format) {
+        try {
+            if (GroupFile.raiseFormat(memberFolder, format)) {
+                LOG.info("{} has format {}: earlier releases refuse this folder", memberFolder, format);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Opens the state, or an empty one if it is damaged. */
@@ -62,7 +77,9 @@ final class LiveState {
         if (!Files.exists(damagedMarker)) {
             try {
                 return MetaState.open(directory);
-            } catch (RuntimeException e) { // any exception means that the state is damaged
+            } catch (DataFormat.TooNewException e) {
+                throw new IOException(directory + ": " + e.getMessage(), e);
+            } catch (RuntimeException e) { // any other exception means that the state is damaged
                 LOG.error("the state is damaged and will be rebuilt directory={}", directory, e);
             }
         }

@@ -71,7 +71,7 @@ public final class MembershipAdmin {
 
     /** Makes a stopped member the only one of a new group, after most members of its group were lost for good. */
     public static void reset(MetaSettings member) throws IOException {
-        RaftLogFolder log = RaftLogFolder.find(member.directory().resolve("raft"))
+        RaftLogFolder log = RaftLogFolder.find(member.directory(), GroupFile.load(member.directory()))
                 .orElseThrow(() -> new IOException(member.directory() + ": has no metadata"));
         List<String> only = List.of(member.self());
         new GroupFile(log.moveToNewGroup(member.self()).id(), only, only).save(member.directory());

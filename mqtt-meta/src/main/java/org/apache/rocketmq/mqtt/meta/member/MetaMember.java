@@ -87,7 +87,7 @@ public final class MetaMember implements AutoCloseable {
         Files.createDirectories(settings.directory().resolve("raft"));
         this.times = new SystemTimes(settings.directory(), System::currentTimeMillis);
         this.machine = new MetaStateMachine(
-                settings.directory().resolve("state"),
+                settings.directory(),
                 settings.timing().snapshotEvery(),
                 scheduler,
                 leadership,

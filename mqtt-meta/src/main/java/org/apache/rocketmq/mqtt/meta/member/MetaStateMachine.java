@@ -32,10 +32,12 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +70,10 @@ final class MetaStateMachine extends BaseStateMachine {
     /** The role of this member in the Raft group; null before the start. */
     private volatile @Nullable DivisionInfo info;
 
-    /** @param failure called by any thread, once or more, when this member cannot continue */
+    /**
+     * @param directory folder of the member
+     * @param failure called by any thread, once or more, when this member cannot continue
+     */
     MetaStateMachine(
             Path directory,
             long snapshotEvery,
@@ -155,7 +160,9 @@ final class MetaStateMachine extends BaseStateMachine {
         }
         try {
             snapshots.applied(entry.getStateMachineLogEntry().getLogData().size());
-            Reply reply = state.apply(entry.getTerm(), entry.getIndex(), read(transaction));
+            Entry content = read(transaction);
+            Reply reply = state.apply(entry.getTerm(), entry.getIndex(), content);
+            logRefusedGateways(content, reply);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return CompletableFuture.completedFuture(RaftMembers.message(MetaCodec.REPLY.encode(reply)));
         } catch (IllegalArgumentException e) {
@@ -165,6 +172,16 @@ final class MetaStateMachine extends BaseStateMachine {
                     e);
         } catch (RuntimeException e) {
             throw failed("an entry cannot be applied, index=" + entry.getIndex(), e);
+        }
+    }
+
+    private static void logRefusedGateways(Entry entry, Reply reply) {
+        for (int i = 0; i < reply.results().size(); i++) {
+            if (reply.results().get(i) instanceof Result.Refused refused
+                    && i < entry.commands().size()
+                    && entry.commands().get(i) instanceof Command.JoinNode join) {
+                LOG.error("gateway refused node={} address={}: {}", join.node(), join.peerAddress(), refused.why());
+            }
         }
     }
 

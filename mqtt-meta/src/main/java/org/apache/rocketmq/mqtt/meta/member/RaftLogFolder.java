@@ -20,11 +20,18 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The folder in which the Raft library stores the log of a group. Used only while no server runs. */
 final class RaftLogFolder {
 
     private static final String CONFIGURATION = "raft-meta.conf";
+
+    /** Release a5cdf23 uses this id for every group, and creates its folder before it fails on newer data. */
+    private static final String FIXED_ID = "6d717474-6d65-4a61-8000-000000000001";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftLogFolder.class);
 
     private final Path root;
 
@@ -32,15 +39,34 @@ final class RaftLogFolder {
         this.root = root;
     }
 
-    /** @throws IOException if there are several logs */
-    static Optional<RaftLogFolder> find(Path raft) throws IOException {
+    /**
+     * @param directory folder of the member
+     * @param group its group file
+     * @throws IOException if there are several logs
+     */
+    static Optional<RaftLogFolder> find(Path directory, Optional<GroupFile> group) throws IOException {
+        Path raft = directory.resolve("raft");
+        if (group.isPresent()) {
+            moveStrayLog(raft, group.get().id().getUuid().toString());
+        }
         List<Path> found = files(raft).stream()
                 .filter(entry -> Files.isDirectory(entry) && isId(String.valueOf(entry.getFileName())))
                 .toList();
         if (found.size() > 1) {
-            throw new IOException(raft + ": logs of " + found.size() + " groups (expected: of one)");
+            throw new IOException(raft + ": logs of the groups " + found + " (expected: only of the one in the file "
+                    + directory.resolve(GroupFile.FILE) + "; move the others away)");
         }
         return found.stream().findFirst().map(RaftLogFolder::new);
+    }
+
+    /** The Raft library would open every log in the folder. */
+    private static void moveStrayLog(Path raft, String ownId) throws IOException {
+        Path stray = raft.resolve(FIXED_ID);
+        if (!ownId.equals(FIXED_ID) && Files.isDirectory(stray) && Files.isDirectory(raft.resolve(ownId))) {
+            Path moved = Files.createTempDirectory(raft.getParent(), "unused-").resolve(FIXED_ID);
+            Files.move(stray, moved);
+            LOG.warn("a failed start of an earlier release has left {}: moved to {}, and can be deleted", stray, moved);
+        }
     }
 
     private static boolean isId(String name) {

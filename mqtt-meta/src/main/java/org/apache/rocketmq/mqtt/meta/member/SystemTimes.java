@@ -22,7 +22,7 @@ final class SystemTimes {
 
     private static final Logger LOG = LoggerFactory.getLogger(SystemTimes.class);
 
-    private static final String FILE = "system-times";
+    static final String FILE = "system-times";
     private static final int MAX_ENTRIES = 1_000;
 
     /** A member that follows knows the clock of the leader from the last entry, which is some seconds old. */

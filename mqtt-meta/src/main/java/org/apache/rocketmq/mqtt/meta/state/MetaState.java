@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -39,6 +40,7 @@ public final class MetaState implements AutoCloseable {
 
     private boolean isClosed; // guarded by lifetime
     private volatile StateHeader head;
+    private volatile IntConsumer formatListener = format -> {};
 
     /** @param keptChanges number of kept route changes */
     MetaState(Path directory, int keptChanges) {
@@ -65,6 +67,9 @@ public final class MetaState implements AutoCloseable {
             }
             try (StateTransaction transaction = new StateTransaction(store, head, term, index, entry.nowMillis())) {
                 Reply reply = new EntryApplier(transaction, keptChanges).apply(entry);
+                if (transaction.head.format > head.format) {
+                    formatListener.accept(transaction.head.format);
+                }
                 head = transaction.commit();
                 if (transaction.affectsPolls) {
                     listeners.forEach(Runnable::run);
@@ -145,6 +150,12 @@ public final class MetaState implements AutoCloseable {
     /** Registers a listener for entries that may change answers about routes. It must not block. */
     public void onRouteChange(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /** Tells the {@link DataFormat} at once, and again before the tables get a newer one. */
+    public void onFormat(IntConsumer listener) {
+        formatListener = listener;
+        listener.accept(head.format);
     }
 
     private <T> T whileOpen(Supplier<T> call) {

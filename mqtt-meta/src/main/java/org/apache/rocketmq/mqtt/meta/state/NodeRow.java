@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.Feature;
 
@@ -13,6 +15,14 @@ import org.apache.rocketmq.mqtt.common.internal.Feature;
  * @param features names of the features that the node supports
  */
 record NodeRow(long incarnation, long renewedAt, String sender, String peerAddress, Set<String> features) {
+
+    /** The features that each of the nodes supports; empty without nodes. */
+    static Set<String> commonFeatures(Collection<NodeRow> nodes) {
+        Set<String> common = new HashSet<>();
+        nodes.forEach(node -> common.addAll(node.features));
+        nodes.forEach(node -> common.retainAll(node.features));
+        return common;
+    }
 
     boolean supports(Feature feature) {
         return features.contains(feature.name());

@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -39,6 +41,12 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         if (node.isEmpty() || node.indexOf('\0') >= 0) {
             return new Result.Refused("node name: " + node + " (expected: not empty, no U+0000)");
         }
+        Set<String> missing = new TreeSet<>(transaction.head.featuresInUse);
+        missing.removeAll(command.features());
+        if (!missing.isEmpty()) {
+            return new Result.Refused("the cluster uses the formats " + missing
+                    + ", without which this gateway would lose messages (expected: the release of the other gateways)");
+        }
         NodeRow before = get(node);
         if (before != null
                 && !before.sender().equals(sender)
@@ -68,8 +76,19 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
                 Table.NODES,
                 Keys.of(node),
                 new NodeRow(incarnation, transaction.nowMillis, sender, peerAddress, command.features()));
+        if (!command.features().isEmpty()) {
+            transaction.head.format = Math.max(transaction.head.format, DataFormat.WITH_FEATURES);
+        }
+        useCommonFeatures(all());
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;
+    }
+
+    /** Nodes use a feature as soon as all live ones support it. From then on, each node that joins must support it. */
+    private void useCommonFeatures(SortedMap<String, NodeRow> living) {
+        if (!living.isEmpty()) {
+            transaction.head.featuresInUse = NodeRow.commonFeatures(living.values());
+        }
     }
 
     Result renew(String node, long incarnation) {
@@ -90,6 +109,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
             SortedMap<String, NodeRow> others = all();
             others.remove(node);
             end(node, newNode(others));
+            useCommonFeatures(others);
         }
         return Result.DONE;
     }
@@ -148,6 +168,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         SortedMap<String, NodeRow> living = new TreeMap<>();
         all().forEach((name, node) -> (node.renewedAt() < deadline ? dead : living).put(name, node));
         dead.keySet().forEach(node -> end(node, newNode(living)));
+        useCommonFeatures(living);
         sessions.onTime(CLAIMS_PER_ENTRY, newNode(living));
         senders.deleteOld();
         return Result.DONE;

@@ -2,9 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,15 +163,8 @@ record QueryHandler(TableStore store, StateHeader head) {
             return null;
         }
         Map<Node, NodeRow> nodes = nodes();
-        Set<String> features = query.hasFeatures() ? commonFeatures(nodes.values()) : Set.of();
+        Set<String> features = query.hasFeatures() ? NodeRow.commonFeatures(nodes.values()) : Set.of();
         return new ClusterState(head.clusterState, List.copyOf(nodes.keySet()), duties(), features);
-    }
-
-    private static Set<String> commonFeatures(Collection<NodeRow> nodes) {
-        Set<String> common = new HashSet<>();
-        nodes.forEach(node -> common.addAll(node.features()));
-        nodes.forEach(node -> common.retainAll(node.features()));
-        return common;
     }
 
     /** Calculates the age of leases with the clock of the state, which advances with each entry. */

@@ -2,14 +2,20 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.ByteReader;
 import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */
 final class StateHeader {
 
-    private static final int VERSION = 2;
+    /** See {@link DataFormat}; also the version of this row. */
+    int format = DataFormat.PLAIN;
+
+    /** The features that all live nodes have supported at some time. Stored messages and sessions may need them. */
+    Set<String> featuresInUse = Set.of();
 
     long term;
     long index = -1;
@@ -25,16 +31,21 @@ final class StateHeader {
     long clock;
 
     byte[] bytes() {
-        ByteWriter out = new ByteWriter().u8(VERSION);
+        ByteWriter out = new ByteWriter().u8(format);
         LongStream.of(term, index, epoch, revision, sessions, claims, retained, routes, nodes, dueWills)
                 .forEachOrdered(out::i64);
-        return out.i64(clusterState).i64(clock).toBytes();
+        out.i64(clusterState).i64(clock);
+        if (format >= DataFormat.WITH_FEATURES) {
+            out.block(MetaCodec.FEATURES.encode(featuresInUse));
+        }
+        return out.toBytes();
     }
 
     static StateHeader read(byte[] bytes) {
         ByteReader in = new ByteReader(ByteBuffer.wrap(bytes));
-        int version = in.version("row of default", VERSION);
+        int version = DataFormat.checked(in.u8());
         StateHeader head = new StateHeader();
+        head.format = Math.max(version, DataFormat.PLAIN);
         head.term = in.i64();
         head.index = in.i64();
         head.epoch = in.i64();
@@ -47,7 +58,29 @@ final class StateHeader {
         head.dueWills = in.i64();
         head.clusterState = version == 1 ? 0 : in.i64();
         head.clock = version == 1 ? 0 : in.i64();
+        if (version >= DataFormat.WITH_FEATURES) {
+            head.featuresInUse = MetaCodec.FEATURES.decode(in.block());
+        }
         in.end();
         return head;
+    }
+
+    StateHeader copy() {
+        StateHeader copy = new StateHeader();
+        copy.format = format;
+        copy.featuresInUse = featuresInUse;
+        copy.term = term;
+        copy.index = index;
+        copy.epoch = epoch;
+        copy.revision = revision;
+        copy.sessions = sessions;
+        copy.claims = claims;
+        copy.retained = retained;
+        copy.routes = routes;
+        copy.nodes = nodes;
+        copy.dueWills = dueWills;
+        copy.clusterState = clusterState;
+        copy.clock = clock;
+        return copy;
     }
 }

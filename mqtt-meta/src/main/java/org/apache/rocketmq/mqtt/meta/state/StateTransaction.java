@@ -30,7 +30,7 @@ final class StateTransaction implements AutoCloseable {
     /** @param before current header of the state, which is not changed */
     StateTransaction(TableStore store, StateHeader before, long term, long index, long nowMillis) {
         this.store = store;
-        this.head = StateHeader.read(before.bytes());
+        this.head = before.copy();
         head.term = term;
         head.index = index;
         this.nowMillis = Math.max(head.clock, nowMillis);

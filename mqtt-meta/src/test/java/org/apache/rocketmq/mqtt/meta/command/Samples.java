@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Random commands with few different values, so that they affect each other. The same seed gives the same commands. */
 public final class Samples {
 
+    /** A node with these features can always join after the sample commands. */
+    public static final Set<String> FEATURES = Set.of("SENT_AHEAD", "OTHER");
+
     private static final List<String> LEVELS = List.of("a", "b", "a-b", "", "é");
 
     private final Random random;
@@ -70,7 +73,7 @@ public final class Samples {
                         random.nextInt(3),
                         random.nextBoolean() ? "h:1" : "",
                         random.nextBoolean() ? "h:1" : null,
-                        isMqtt5 && random.nextBoolean() ? Set.of("SENT_AHEAD", "OTHER") : Set.of());
+                        isMqtt5 && random.nextBoolean() ? FEATURES : Set.of());
             case 14 -> new Command.RenewNode(node(), random.nextInt(3));
             case 15 -> new Command.LeaveNode(node(), random.nextInt(3));
             case 16 -> new Command.TakeDuty(node(), random.nextInt(3), "duty-" + random.nextInt(3));

@@ -185,7 +185,7 @@ final class ExpiryTest extends StateTestBase {
 
         writer.done("leader", new Command.ExpireNodes(NEVER));
         writer.apply("leader", new Command.ExpireSessions(NEVER, 1_000));
-        writer.join("last", 1);
+        writer.done("last", new Command.JoinNode("last", 1, "", null, Samples.FEATURES));
         wills("last").forEach(due -> writer.done("last", new Command.WillPublished(due.claim())));
         Samples.topics().forEach(topic -> writer.done("last", new Command.PutRetained(removal(topic))));
         passTo(writer.now + 2 * RetainedRows.MEMORY_MILLIS);

@@ -35,6 +35,8 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.Samples;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -130,9 +132,43 @@ final class FormerGatewayTest extends StateTestBase {
         writer.done("new", new Command.RenewNode("new", 2));
         assertThat(features()).containsExactlyInAnyOrder("A", "B");
         assertThat(versionOf(routes(false))).isEqualTo(2);
+    }
+
+    @Test
+    void formerGatewayCanRestartWhileAnotherOneRuns() {
+        joinWith("new", "A");
+        writer.done("former", new Command.LeaveNode("former", 1));
 
         writer.join("former", 3);
+
         assertThat(features()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leaves", "dies", "is upgraded"})
+    void gatewayWithoutAFeatureInUseIsRefused(String lastFormerGateway) {
+        writer.now += 5_000;
+        joinWith("n1", "A", "B");
+        switch (lastFormerGateway) {
+            case "leaves" -> writer.done("former", new Command.LeaveNode("former", 1));
+            case "dies" -> writer.done("leader", new Command.ExpireNodes(writer.now));
+            default -> joinWith("former", "A", "B", "C");
+        }
+        // messages in the new formats outlast all gateways and members
+        writer.done("leader", new Command.ExpireNodes(writer.now + 1));
+        state.close();
+        state = MetaState.open(temp.resolve("state"));
+        writer = new EntryWriter(state);
+
+        assertThat(writer.apply("late", new Command.JoinNode("late", 3, "", null)))
+                .isInstanceOfSatisfying(
+                        Result.Refused.class,
+                        refused -> assertThat(refused.why()).contains("formats [A, B],"));
+        assertThat(writer.apply("late", new Command.JoinNode("late", 3, "", null, Set.of("A"))))
+                .isInstanceOfSatisfying(
+                        Result.Refused.class,
+                        refused -> assertThat(refused.why()).contains("formats [B],"));
+        joinWith("late", "A", "B");
     }
 
     private void joinWith(String node, String... features) {
@@ -209,7 +245,8 @@ final class FormerGatewayTest extends StateTestBase {
         Map<String, String> rows = TableDump.of(state, temp.resolve("copy"));
 
         assertThat(rows.keySet()).anyMatch(row -> row.startsWith("due "));
-        Map<String, Integer> newest = Map.of("claims", 1, "sessions", 1, "due", 1, "retained", 3, "nodes", 2);
+        Map<String, Integer> newest =
+                Map.of("default", 2, "claims", 1, "sessions", 1, "due", 1, "retained", 3, "nodes", 2);
         assertThat(rows).allSatisfy((row, content) -> {
             String table = row.substring(0, row.indexOf(' '));
             if (newest.containsKey(table)) {

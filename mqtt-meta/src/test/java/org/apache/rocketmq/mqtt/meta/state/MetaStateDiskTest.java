@@ -35,6 +35,7 @@ final class MetaStateDiskTest {
     void sameEntriesMakeTheSameTables() throws RocksDBException {
         for (long seed = 0; seed < 5; seed++) {
             List<Entry> log = log(seed, 400);
+            log.add(new Entry(0, "last", 0, List.of(new Command.JoinNode("last", 0, "", null, Samples.FEATURES))));
             try (MetaState one = MetaState.open(temp.resolve("one" + seed));
                     MetaState two = MetaState.open(temp.resolve("two" + seed))) {
                 for (int i = 0; i < log.size(); i++) {
@@ -50,6 +51,14 @@ final class MetaStateDiskTest {
                         .contains("claims", "sessions", "retained", "routes", "changes", "nodes", "senders");
             }
         }
+    }
+
+    @Test
+    void headerOfALaterReleaseIsToldFromDamage() {
+        byte[] header = new StateHeader().bytes();
+        header[0] = DataFormat.NEWEST + 1;
+
+        assertThatThrownBy(() -> StateHeader.read(header)).isInstanceOf(DataFormat.TooNewException.class);
     }
 
     @Test

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+/**
+ * The versions of the stored metadata as a whole. It keeps the first one until a gateway with features joins, so an
+ * operator can go back to the earlier release until then.
+ */
+public final class DataFormat {
+
+    /** All rows and log entries are readable for release d44a9946. */
+    public static final int PLAIN = 2;
+
+    /** A gateway with features has joined. */
+    public static final int WITH_FEATURES = 3;
+
+    public static final int NEWEST = WITH_FEATURES;
+
+    private DataFormat() {}
+
+    /** Data of a later release, which must not be treated as damaged. */
+    public static final class TooNewException extends RuntimeException {
+
+        TooNewException(int format) {
+            super("format " + format + " of a later release (expected: at most " + NEWEST
+                    + "): start the later release, or restore a backup");
+        }
+    }
+
+    /** @throws TooNewException if this release cannot read the format */
+    public static int checked(int format) {
+        if (format > NEWEST) {
+            throw new TooNewException(format);
+        }
+        return format;
+    }
+}
