@@ -58,6 +58,9 @@ record DurableState(
                         meters,
                         scheduler);
             }
+            if (choice.holdsFeatures()) {
+                metadata.holdFeatures();
+            }
             metadata.onFailure(Launch::broken);
             Launch.step(where(choice));
             metadata.start(choice.patience());

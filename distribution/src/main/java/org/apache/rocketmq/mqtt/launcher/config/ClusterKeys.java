@@ -52,6 +52,10 @@ final class ClusterKeys {
     static final Key<String> NODE_DIRECTORY = INSTALLATION
             .key("nodeDirectory", "data/node", Syntax.path())
             .describe("Folder for the name of this gateway.");
+    static final Key<String> COMPATIBLE_WITH = INSTALLATION
+            .key("compatibleWith", "none", Syntax.oneOf("none", "d44a9946"))
+            .describe(
+                    "Release to which you can go back after an upgrade: gateways use no formats that it cannot read; see docs/operation.md.");
     static final Key<Boolean> SECRET_FILES_OPEN = INSTALLATION
             .key("secretFilesOpen", "false", Syntax.flag())
             .describe(

@@ -192,6 +192,8 @@ public final class ConfigurationReader {
             }
         } else if (key.support() == Key.Support.IGNORED) {
             warnings.add(where + ": " + name + ": has no effect: " + key.description());
+        } else if (!isUsable && Spelling.isEmpty(meant)) {
+            warnings.add(where + ": " + name + ": empty, so the default applies: " + key.fallback());
         } else if (!isUsable) {
             String shown = key.support() == Key.Support.SECRET ? "(secret)" : value;
             faults.add(where + ": " + name + ": " + shown + " (expected: "

@@ -30,9 +30,10 @@ record OpenFiles(long limit) {
         return (int) Math.min(wanted, free - Math.min(free / 2, GROWTH));
     }
 
-    Optional<String> warning(int wanted) {
+    /** @param needed number of connections from which on there is no warning; at most the wanted number */
+    Optional<String> warning(int wanted, int needed) {
         int possible = connections(wanted);
-        return possible == wanted
+        return possible >= needed
                 ? Optional.empty()
                 : Optional.of("maxConn: " + wanted + ", but this process may open " + limit + " files: it takes "
                         + possible + " connections (expected: ulimit -n " + ((long) wanted + OWN + GROWTH)

@@ -60,6 +60,7 @@ public record Settings(
         List<String> hostWarnings) {
 
     private static final int CONNECTIONS_OF_A_TRIAL = 1_000;
+    private static final int USUAL_CONNECTIONS = 10_000;
 
     /**
      * Where the metadata is.
@@ -70,6 +71,7 @@ public record Settings(
      * @param patience how long to wait for the metadata at start
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
+     * @param holdsFeatures whether only formats of the earlier release are used
      */
     public record MetadataChoice(
             List<String> members,
@@ -77,7 +79,20 @@ public record Settings(
             Optional<TlsFiles> tls,
             Duration patience,
             String nodeName,
-            Path nodeDirectory) {
+            Path nodeDirectory,
+            boolean holdsFeatures) {
+
+        /** Uses all formats that the other gateways support. */
+        public MetadataChoice(
+                List<String> members,
+                MetaSettings own,
+                Optional<TlsFiles> tls,
+                Duration patience,
+                String nodeName,
+                Path nodeDirectory) {
+            this(members, own, tls, patience, nodeName, nodeDirectory, false);
+        }
+
         public boolean isInside() {
             return members.isEmpty();
         }
@@ -124,12 +139,12 @@ public record Settings(
                 hostWarnings(checked, environment));
     }
 
-    /** A gateway with an embedded RocketMQ is for trials, so it needs few connections. */
+    /** Few hosts allow the default of {@code maxConn}, and few gateways need it. So only a low limit is reported. */
     private static List<String> hostWarnings(Validation checked, Map<String, String> environment) {
-        boolean isTrial =
-                environment.containsKey(ConfigurationReader.EMBEDDED) && !checked.isSet(LimitKeys.MAX_CONNECTIONS);
-        int wanted = isTrial ? CONNECTIONS_OF_A_TRIAL : checked.get(LimitKeys.MAX_CONNECTIONS);
-        return OpenFiles.ofProcess().warning(wanted).stream().toList();
+        int wanted = checked.get(LimitKeys.MAX_CONNECTIONS);
+        int usual = environment.containsKey(ConfigurationReader.EMBEDDED) ? CONNECTIONS_OF_A_TRIAL : USUAL_CONNECTIONS;
+        int needed = checked.isSet(LimitKeys.MAX_CONNECTIONS) ? wanted : usual;
+        return OpenFiles.ofProcess().warning(wanted, needed).stream().toList();
     }
 
     private static List<Path> privateKeys(List<Listener> listeners) {
@@ -166,7 +181,8 @@ public record Settings(
                 tls,
                 checked.get(ClusterKeys.META_TIMEOUT),
                 checked.get(ClusterKeys.NODE_NAME),
-                checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)));
+                checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),
+                !checked.get(ClusterKeys.COMPATIBLE_WITH).equals("none"));
     }
 
     private static EventPublisher.Settings events(Validation checked) {

@@ -42,6 +42,14 @@ final class ConfigurationReaderTest {
     }
 
     @Test
+    void emptyValueNamesTheDefaultThatApplies() throws IOException {
+        write("meta.conf", "metaTls=");
+
+        assertThat(ConfigurationReader.read(directory, Map.of()).warnings())
+                .containsExactly(directory.resolve("meta.conf") + ": metaTls: empty, so the default applies: false");
+    }
+
+    @Test
     void environmentWinsOverTheFiles() throws IOException {
         write("connect.conf", "mqttPort=2883");
 
@@ -127,7 +135,6 @@ final class ConfigurationReaderTest {
             value = {
                 "connect.conf|mqttPort|70000|0..65535, or off",
                 "connect.conf|mqttPort|-1|0..65535, or off",
-                "connect.conf|mqttPort|''|0..65535, or off",
                 "connect.conf|mqttPort|1883a|0..65535, or off",
                 "connect.conf|mqttPort|99999999999999999999|0..65535, or off",
                 "connect.conf|bindAddress|tcp://x|a host name or an address, without a port",

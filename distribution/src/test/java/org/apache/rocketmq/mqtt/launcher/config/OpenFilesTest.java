@@ -20,14 +20,20 @@ final class OpenFilesTest {
     })
     void connectionsFitTheLimitOfOpenFiles(long limit, int wanted, int possible) {
         assertThat(new OpenFiles(limit).connections(wanted)).isEqualTo(possible);
-        assertThat(new OpenFiles(limit).warning(wanted).isEmpty()).isEqualTo(possible == wanted);
+        assertThat(new OpenFiles(limit).warning(wanted, wanted).isEmpty()).isEqualTo(possible == wanted);
     }
 
     @Test
     void warningNamesTheNecessaryLimit() {
-        assertThat(new OpenFiles(256).warning(1_000))
+        assertThat(new OpenFiles(256).warning(1_000, 1_000))
                 .hasValue(
                         "maxConn: 1000, but this process may open 256 files: it takes 53 connections (expected: ulimit -n 1500, in a systemd unit LimitNOFILE, or a smaller maxConn)");
+    }
+
+    @Test
+    void enoughConnectionsCauseNoWarning() {
+        assertThat(new OpenFiles(20_000).warning(100_000, 10_000)).isEmpty();
+        assertThat(new OpenFiles(4_096).warning(100_000, 10_000)).isPresent();
     }
 
     @Test

@@ -176,23 +176,19 @@ final class SpellingTest {
         }
     }
 
-    /** An empty value in a file is the default, or it is refused. */
+    /** An empty value in a file is the default, with a warning if it may be a mistake. */
     @ParameterizedTest
     @MethodSource("keys")
     void emptyValueMeansTheDefault(Key<?> key) throws IOException {
         for (String nothing : List.of("", "\"\"", "\u00A0")) {
             Files.writeString(directory.resolve(key.file().fileName()), key.name() + "=" + nothing);
-            try {
-                Configuration found = read();
-                assertThat(found.isSet(key)).isFalse();
-                assertThat(found.get(key))
-                        .isEqualTo(new Configuration(Map.of(), Set.of(), List.of(), List.of(), List.of()).get(key));
-                assertThat(found.warnings().isEmpty())
-                        .isEqualTo((key.hasEffect() && !ConfigurationReader.PROTECTIONS.contains(key))
-                                || key.support() == Key.Support.UNSUPPORTED);
-            } catch (ConfigurationException e) {
-                assertThat(e.faults()).singleElement().asString().contains(key.name(), "expected: ");
-            }
+            Configuration found = read();
+            assertThat(found.isSet(key)).isFalse();
+            assertThat(found.get(key))
+                    .isEqualTo(new Configuration(Map.of(), Set.of(), List.of(), List.of(), List.of()).get(key));
+            boolean isPlain = key.syntax().parse("").isPresent() && !ConfigurationReader.PROTECTIONS.contains(key);
+            assertThat(found.warnings().isEmpty())
+                    .isEqualTo((key.hasEffect() && isPlain) || key.support() == Key.Support.UNSUPPORTED);
         }
     }
 
