@@ -43,6 +43,12 @@
       <artifactId>commons-collections</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <!-- For bin/mqadmin, which shares the class path of these programs. Gateways do not load it. -->
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-tools</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -9,6 +9,7 @@ FROM eclipse-temurin:17-jre
 COPY bin/ /opt/rocketmq-mqtt/bin/
 COPY conf/ /opt/rocketmq-mqtt/conf/
 COPY lib/ /opt/rocketmq-mqtt/lib/
+COPY lib-example/ /opt/rocketmq-mqtt/lib-example/
 COPY LICENSE NOTICE THIRD-PARTY.txt sbom.json /opt/rocketmq-mqtt/
 RUN install -d -o 10001 -g 10001 /home/mqtt /home/mqtt/data /home/mqtt/logs
 

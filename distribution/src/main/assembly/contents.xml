@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- SPDX-License-Identifier: Apache-2.0 -->
-<!-- All files except the embedded RocketMQ. lib/ is the class path of gateways and metadata members, and lib-example/ of the example programs. -->
+<!-- All files except the embedded RocketMQ. lib/ is the class path of gateways and metadata members, and lib-example/ of the example programs and bin/mqadmin. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
     xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
   <fileSets>

@@ -88,10 +88,10 @@ final class ClusterCheckTest {
         Map<String, String> gateway = SecuredRocketMq.gatewayKeys();
         CheckOutput before = CheckOutput.of(secured.namesrvAddr(), gateway);
         assertThat(before.status()).isEqualTo(1);
-        assertThat(before.copiedLines("mqadmin createUser")).hasSize(1);
-        assertThat(before.copiedLines("mqadmin createAcl")).hasSize(3);
+        assertThat(before.copiedLines("bin/mqadmin createUser")).hasSize(1);
+        assertThat(before.copiedLines("bin/mqadmin createAcl")).hasSize(3);
 
-        before.copiedLines("mqadmin create").forEach(ClusterCheckTest::runAsAdministrator);
+        before.copiedLines("bin/mqadmin create").forEach(ClusterCheckTest::runAsAdministrator);
 
         CheckOutput after = CheckOutput.of(secured.namesrvAddr(), gateway);
         assertThat(after.text())

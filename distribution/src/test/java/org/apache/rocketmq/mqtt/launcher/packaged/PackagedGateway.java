@@ -59,6 +59,12 @@ record PackagedGateway(Path home, int mqttPort, Map<String, String> environment)
         assertThat(published.exitCode()).as(published.output()).isZero();
     }
 
+    /** Runs a command of RocketMQ's tool at the embedded RocketMQ, and returns its output. */
+    String mqadmin(String command) throws Exception {
+        return run("mqadmin", command, "-n", "127.0.0.1:" + environment.get("MQTT_EMBEDDED_NAMESRV_PORT"))
+                .output();
+    }
+
     /** @param role {@code gateway} or {@code embedded} */
     ProcessHandle process(String role) throws Exception {
         String pid =

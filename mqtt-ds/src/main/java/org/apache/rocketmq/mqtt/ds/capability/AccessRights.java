@@ -19,7 +19,7 @@ public final class AccessRights {
     public static final String ADVICE =
             "the RocketMQ user of the gateway lacks a right: bin/mqtt.sh check prints the commands that grant it";
 
-    private static final String MQADMIN = "mqadmin createAcl -n %s -c %s -s User:%s -r '%s' -a %s -d Allow";
+    private static final String MQADMIN = "bin/mqadmin createAcl -n %s -c %s -s User:%s -r '%s' -a %s -d Allow";
 
     private AccessRights() {}
 
