@@ -39,6 +39,10 @@
       <artifactId>mqtt-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
     </dependency>
@@ -67,6 +71,32 @@
       </exclusions>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Sets build.version, for the names of the archives and their folder. -->
+            <id>version</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <property name="version.file" location="${project.build.outputDirectory}/org/apache/rocketmq/mqtt/launcher/version.txt"/>
+                <ant antfile="src/main/ant/version.xml" dir="${project.basedir}" target="version"/>
+                <loadfile property="build.version" srcfile="${version.file}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>
@@ -176,7 +206,7 @@
       <build>
         <plugins>
           <plugin>
-            <!-- Libraries of an earlier build, which may have had other versions. Not logs/ and data/: they are somebody's. -->
+            <!-- Libraries and archives of an earlier build, which may have had other versions. Not logs/ and data/: they are somebody's. -->
             <artifactId>maven-clean-plugin</artifactId>
             <executions>
               <execution>
@@ -201,6 +231,12 @@
                     </fileset>
                     <fileset>
                       <directory>${project.build.directory}/libraries</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>rocketmq-mqtt-*.tar.gz</include>
+                      </includes>
                     </fileset>
                   </filesets>
                 </configuration>
@@ -349,7 +385,7 @@
                   <goal>single</goal>
                 </goals>
                 <configuration>
-                  <finalName>rocketmq-mqtt-${project.version}-no-embedded</finalName>
+                  <finalName>rocketmq-mqtt-${build.version}-no-embedded</finalName>
                   <descriptors>
                     <descriptor>src/main/assembly/archive-no-embedded.xml</descriptor>
                   </descriptors>
@@ -362,7 +398,7 @@
                   <goal>single</goal>
                 </goals>
                 <configuration>
-                  <finalName>rocketmq-mqtt-${project.version}</finalName>
+                  <finalName>rocketmq-mqtt-${build.version}</finalName>
                   <descriptors>
                     <descriptor>src/main/assembly/archive.xml</descriptor>
                   </descriptors>

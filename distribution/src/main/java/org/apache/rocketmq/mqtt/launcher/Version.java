@@ -3,24 +3,18 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Properties;
+import java.nio.charset.StandardCharsets;
 
-/** The version of this gateway, from its jar file. */
+/** The version of this build, with its commit. {@code src/main/ant/version.xml} writes it. */
 final class Version {
-
-    private static final String FILE = "/META-INF/maven/org.apache.rocketmq.mqtt/mqtt-distribution/pom.properties";
 
     private Version() {}
 
     static String text() {
-        Properties build = new Properties();
-        try (InputStream file = Version.class.getResourceAsStream(FILE)) {
-            if (file != null) {
-                build.load(file);
-            }
+        try (InputStream file = Version.class.getResourceAsStream("version.txt")) {
+            return file == null ? "unpackaged" : new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             return "unknown (" + e + ")";
         }
-        return build.getProperty("version", "unpackaged");
     }
 }

@@ -41,6 +41,21 @@ final class ArchiveTest {
                 .hasSizeLessThan(all.size());
     }
 
+    @Test
+    void archiveAndItsFolderAreNamedByTheBuild() throws Exception {
+        String version = Files.readString(Path.of("target/classes/org/apache/rocketmq/mqtt/launcher/version.txt"));
+        String name = "rocketmq-mqtt-" + version;
+
+        assertThat(version).matches("\\d.*-(src)?[0-9a-f]{8,}");
+        for (String suffix : List.of("", "-no-embedded")) {
+            Outcome listed = Outcome.of(new ProcessBuilder("tar", "-tzf", "target/" + name + suffix + ".tar.gz"));
+            assertThat(listed.output().lines())
+                    .contains(name + "/bin/mqadmin")
+                    .anyMatch(entry -> entry.contains("/rocketmq-tools-"))
+                    .allMatch(entry -> entry.startsWith(name + "/"));
+        }
+    }
+
     /** The test cannot run the libraries for other platforms. */
     @ParameterizedTest
     @CsvSource({
