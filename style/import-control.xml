@@ -108,6 +108,7 @@
     <allow pkg="org.apache.rocketmq.mqtt.meta"/>
     <allow pkg="org.apache.rocketmq.mqtt.api"/>
     <allow pkg="org.apache.rocketmq.mqtt.launcher"/>
+    <allow pkg="picocli"/>
     <allow pkg="org.springframework"/>
     <allow pkg="io.micrometer"/>
     <allow pkg="picocli"/>

@@ -98,6 +98,14 @@ run_java() {
     exec "$JAVA" $(newer_java_options) -XX:TieredStopAtLevel=1 -Xmx128m -Dfile.encoding=UTF-8 -cp "$classpath" "$@"
 }
 
+# run_tool CLASS [ARGUMENT...]: runs a command of the launcher that prints its own output, in place of this shell
+run_tool() {
+    class=$1
+    shift
+    run_java "$INSTALL/lib/*" -Dlogback.configurationFile=logback-check.xml "org.apache.rocketmq.mqtt.launcher.$class" \
+        --conf "$CONF" --home "$HOME_DIR" "$@"
+}
+
 # shellcheck source=SCRIPTDIR/classes.sh
 . "$INSTALL/bin/classes.sh"
 
@@ -246,7 +254,7 @@ show_page() {
     case $address in
         *://0.0.0.0:*) address=${address%%:*}://127.0.0.1:${address##*:} ;;
     esac
-    (run_java "$INSTALL/lib/*" org.apache.rocketmq.mqtt.launcher.PageMain "$address$2" "$CONF" "$HOME_DIR")
+    (run_tool PageMain "$address$2")
 }
 
 # Warns if a disk has less than 1 GB and less than a tenth of its size left. Several folders on one disk cause one warning.
@@ -421,6 +429,8 @@ run_command() {
     COMMAND=$1
     shift
     case $COMMAND in
+        backup) run_tool BackupMain "$@" ;;
+        restore) run_tool RestoreMain "$@" ;;
         start | stop | status | ready | archive | restart | help | --help | -h) ;;
         *) complain "$COMMAND is not a command"; usage >&2; exit 64 ;;
     esac

@@ -8,6 +8,7 @@ usage() {
 usage: meta.sh start [--foreground]
        meta.sh stop | status | ready | restart | help
        meta.sh members [add ADDRESS | remove ADDRESS | replace OLD NEW | reset]
+       meta.sh backup FILE | restore [--metadata-only] FILE
 
   start         starts the member, and returns when it listens; the group elects a leader when most members run
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
@@ -21,6 +22,9 @@ usage: meta.sh start [--foreground]
     replace OLD NEW   replaces a member by a running one that has an empty data folder
     reset             makes this stopped member the only one of a new group, with the metadata that it has stored;
                       only if most members are lost
+  backup        writes configuration, users, tokens, plug-ins and metadata to a new file; the member may be running
+  restore       restores a backup while the member is stopped, and keeps what it replaces under another name
+    --metadata-only  restores only the metadata, for example from the backup of another member
 
 Set selfAddress and membersAddress in conf/meta.conf before the first start.
 
@@ -61,6 +65,6 @@ if [ "${1:-}" = members ]; then
     shift
     run_java "$INSTALL/lib/*" -Dmqtt.role=members -Dmqtt.logs="$LOGS" \
         -Dlogback.configurationFile="$(conf_file logback.xml)" \
-        org.apache.rocketmq.mqtt.launcher.MembersMain "$CONF" "$HOME_DIR" "$@"
+        org.apache.rocketmq.mqtt.launcher.MembersMain --conf "$CONF" --home "$HOME_DIR" "$@"
 fi
 run_command "$@"

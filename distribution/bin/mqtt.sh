@@ -9,6 +9,7 @@ usage: mqtt.sh check
        mqtt.sh start [--embedded] [--foreground]
        mqtt.sh stop | status | ready | restart [--embedded] | archive | help
        mqtt.sh passwd [-f FILE] [-d] [--stdin] [--scram] USER
+       mqtt.sh backup FILE | restore [--metadata-only] FILE
 
   check         checks whether the RocketMQ cluster in conf/ is ready for a gateway, and prints the commands for
                 necessary changes; exit code 0 if no change is necessary, 1 otherwise
@@ -26,6 +27,9 @@ usage: mqtt.sh check
     -d            deletes the user
     --stdin       reads the password from the first line of the standard input
     --scram       lets the user log in with SCRAM-SHA-256 too
+  backup        writes configuration, users, tokens, plug-ins and metadata to a new file; the gateway may be running
+  restore       restores a backup while the gateway is stopped, and keeps what it replaces under another name
+    --metadata-only  restores only the metadata
 
 environment:
   MQTT_HOME             folder of conf/, logs/, data/ and run/ (default: the installation folder);

@@ -18,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 record DataFolder(Path path, FileChannel channel) implements AutoCloseable {
 
+    static final String LOCK = "lock";
+
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 
     /** Creates a missing folder. @throws StartException if another process uses it, or if it is not writable */
@@ -26,7 +28,7 @@ record DataFolder(Path path, FileChannel channel) implements AutoCloseable {
         FileChannel channel = null;
         try {
             Files.createDirectories(absolute);
-            channel = FileChannel.open(absolute.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            channel = FileChannel.open(absolute.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (lock(channel) == null) {
                 channel.close();
                 throw StartException.folder(

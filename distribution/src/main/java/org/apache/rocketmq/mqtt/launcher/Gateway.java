@@ -152,9 +152,9 @@ public final class Gateway implements Launch.Part {
     }
 
     public static void main(String[] args) throws InterruptedException {
-        Launch.run("gateway", args, line -> {
+        Launch.run("gateway", args, folders -> {
             WarmUp warmUp = WarmUp.begin();
-            Settings settings = Settings.load(line.configuration(), line.home(), System.getenv());
+            Settings settings = Settings.load(folders.configuration, folders.home, System.getenv());
             return start(settings, warmUp);
         });
     }

@@ -14,6 +14,9 @@ import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Runs a gateway or a metadata member as a process, until SIGTERM. Exit codes: 2 wrong configuration, 3 port in use, 4
@@ -38,45 +41,37 @@ final class Launch {
         void close();
     }
 
-    /**
-     * The command line.
-     *
-     * @param configuration folder of the configuration files
-     * @param home base of relative paths in them
-     * @param readyFile file to write when the process is ready; null: none
-     */
-    record Arguments(
-            Path configuration, Path home, @Nullable Path readyFile) {
+    /** The command line. */
+    static final class Arguments {
+
+        @Mixin
+        final Folders folders = new Folders();
+
+        /** File to write when the process is ready; null: none. */
+        @Option(names = "--ready-file")
+        @Nullable
+        Path readyFile;
 
         static Arguments parse(String... args) {
-            Path configuration = Path.of("conf");
-            Path home = Path.of("");
-            Path readyFile = null;
-            for (int i = 0; i < args.length; i += 2) {
-                if (i + 1 == args.length) {
-                    throw new ConfigurationException(args[i] + ": no value (expected: a path)");
-                }
-                switch (args[i]) {
-                    case "--conf" -> configuration = Path.of(args[i + 1]);
-                    case "--home" -> home = Path.of(args[i + 1]);
-                    case "--ready-file" -> readyFile = Path.of(args[i + 1]);
-                    default ->
-                        throw new ConfigurationException(
-                                args[i] + " (expected: --conf FOLDER, --home FOLDER or --ready-file FILE)");
-                }
+            Arguments line = new Arguments();
+            try {
+                Commands.parser(line).parseArgs(args);
+            } catch (ParameterException e) {
+                throw new ConfigurationException(
+                        e.getMessage() + " (expected: --conf FOLDER, --home FOLDER or --ready-file FILE)");
             }
-            return new Arguments(configuration, home, readyFile);
+            return line;
         }
     }
 
     /** Returns only when the process ends. */
-    static void run(String name, String[] args, Function<Arguments, Part> start) throws InterruptedException {
+    static void run(String name, String[] args, Function<Folders, Part> start) throws InterruptedException {
         ownsProcess = true;
         long begin = System.nanoTime();
         CountDownLatch stopped = new CountDownLatch(1);
         try {
             Arguments line = Arguments.parse(args);
-            Part part = start.apply(line);
+            Part part = start.apply(line.folders);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(part, stopped), name + "-stop"));
             String ready =
                     String.format(Locale.ROOT, "ready: %s (%.1f s)", part.summary(), (System.nanoTime() - begin) / 1e9);
@@ -84,8 +79,8 @@ final class Launch {
             List<String> lines = new ArrayList<>(List.of(ready));
             lines.addAll(part.details());
             lines.forEach(System.out::println);
-            if (line.readyFile() != null) {
-                writeReadyFile(line.readyFile(), lines);
+            if (line.readyFile != null) {
+                writeReadyFile(line.readyFile, lines);
             }
         } catch (ConfigurationException e) {
             end("cannot start", 2, e.getMessage());
@@ -130,7 +125,7 @@ final class Launch {
         stopped.countDown();
     }
 
-    static void end(String what, int status, @Nullable String reason) {
+    private static void end(String what, int status, @Nullable String reason) {
         System.err.println(what + ": " + reason);
         System.exit(status);
     }

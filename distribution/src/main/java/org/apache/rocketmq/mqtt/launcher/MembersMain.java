@@ -2,23 +2,26 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.GroupSettings;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The command {@code meta.sh members}, which shows and changes the metadata group. Exit codes: 2 wrong configuration,
  * 64 wrong usage, 1 other errors.
  */
-final class MembersMain {
+@Command(name = "members")
+final class MembersMain implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration CATCH_UP = Duration.ofMinutes(30);
@@ -26,32 +29,64 @@ final class MembersMain {
     /** Its log lines do not help operators. The JDK may forget the level of a logger without a reference. */
     private static final Logger NETWORK = Logger.getLogger("org.apache.ratis.thirdparty");
 
-    private MembersMain() {}
+    @Mixin
+    final Folders folders = new Folders();
 
-    /** @param command with its addresses; empty: show the members */
-    private static String run(Path configuration, Path home, List<String> command)
-            throws IOException, InterruptedException {
-        if (command.equals(List.of("reset"))) {
-            return reset(
-                    MemberSettings.load(configuration, home, System.getenv()).member());
-        }
-        GroupSettings group = GroupSettings.load(configuration, home, System.getenv());
-        MembershipAdmin membership =
-                new MembershipAdmin(group.members(), group.tls().orElse(null), PATIENCE, CATCH_UP);
-        String action = command.isEmpty() ? "" : command.get(0);
-        List<String> addresses = command.isEmpty() ? List.of() : command.subList(1, command.size());
-        return switch (action + addresses.size()) {
-            case "0" -> table(membership.view());
-            case "add1" -> changed(membership.add(addresses.get(0)));
-            case "remove1" -> changed(membership.remove(addresses.get(0)));
-            case "replace2" -> changed(membership.replace(addresses.get(0), addresses.get(1)));
-            default ->
-                throw new IllegalArgumentException(String.join(" ", command)
-                        + " (expected: nothing, add ADDRESS, remove ADDRESS, replace OLD NEW, or reset)");
-        };
+    public static void main(String[] args) {
+        NETWORK.setLevel(Level.OFF);
+        Commands.exit(new MembersMain(), args);
     }
 
-    private static String reset(MetaSettings member) throws IOException {
+    @Override
+    public Integer call() throws InterruptedException {
+        System.out.print(table(admin().view()));
+        return 0;
+    }
+
+    @Command(name = "add")
+    void add(@Parameters(paramLabel = "ADDRESS", converter = Address.class) String address)
+            throws InterruptedException {
+        System.out.print(changed(admin().add(address)));
+    }
+
+    @Command(name = "remove")
+    void remove(@Parameters(paramLabel = "ADDRESS") String address) throws InterruptedException {
+        System.out.print(changed(admin().remove(address)));
+    }
+
+    @Command(name = "replace")
+    void replace(
+            @Parameters(paramLabel = "OLD") String old,
+            @Parameters(paramLabel = "NEW", converter = Address.class) String address)
+            throws InterruptedException {
+        System.out.print(changed(admin().replace(old, address)));
+    }
+
+    @Command(name = "reset")
+    void reset() throws IOException {
+        System.out.print(startAlone(MemberSettings.load(folders.configuration, folders.home, System.getenv())
+                .member()));
+    }
+
+    /** Refuses anything but {@code host:port}. */
+    static final class Address implements ITypeConverter<String> {
+        @Override
+        public String convert(String address) {
+            try {
+                MetaSettings.port(address);
+                return address;
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+
+    private MembershipAdmin admin() {
+        GroupSettings group = GroupSettings.load(folders.configuration, folders.home, System.getenv());
+        return new MembershipAdmin(group.members(), group.tls().orElse(null), PATIENCE, CATCH_UP);
+    }
+
+    private static String startAlone(MetaSettings member) throws IOException {
         try (DataFolder folder = DataFolder.open(member.directory())) {
             MembershipAdmin.reset(member);
             return folder.path() + " has a group of its own, with " + member.self()
@@ -77,26 +112,5 @@ final class MembersMain {
         String members = String.join(",", view.members());
         return "the members are " + members + "\nSet membersAddress=" + members + " for all members and metaAddr="
                 + members + " for all gateways; those that run need no restart.\n";
-    }
-
-    public static void main(String[] args) throws InterruptedException {
-        NETWORK.setLevel(Level.OFF);
-        if (args.length < 2) {
-            Launch.end("members", 64, "usage: MembersMain CONFIGURATION-FOLDER HOME-FOLDER [COMMAND ADDRESS...]");
-        }
-        try {
-            System.out.print(
-                    run(Path.of(args[0]), Path.of(args[1]), List.of(args).subList(2, args.length)));
-            System.out.flush();
-            System.exit(0);
-        } catch (ConfigurationException e) {
-            Launch.end("members", 2, e.getMessage());
-        } catch (IllegalArgumentException e) {
-            Launch.end("members", 64, e.getMessage());
-        } catch (StartException e) {
-            Launch.end("members", e.exitStatus(), e.getMessage());
-        } catch (GatewayException | IOException e) {
-            Launch.end("members", 1, e.getMessage());
-        }
     }
 }

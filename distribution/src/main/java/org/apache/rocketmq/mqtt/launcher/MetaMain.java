@@ -150,6 +150,8 @@ public final class MetaMain implements Launch.Part {
 
     public static void main(String[] args) throws InterruptedException {
         Launch.run(
-                "meta", args, line -> start(MemberSettings.load(line.configuration(), line.home(), System.getenv())));
+                "meta",
+                args,
+                folders -> start(MemberSettings.load(folders.configuration, folders.home, System.getenv())));
     }
 }

@@ -9,39 +9,48 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import javax.net.ssl.HttpsURLConnection;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.PinnedCertificate;
 import org.apache.rocketmq.mqtt.launcher.config.AdminSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /**
  * Prints a monitoring page of a process on this host, for the scripts. They do not use curl, because it may be missing,
  * and because its arguments would show the token to all users of the host. Exit code 1 if the page cannot be read or
  * reports an error.
  */
-final class PageMain {
+@Command(name = "page")
+final class PageMain implements Callable<Integer> {
 
     private static final int PATIENCE_MILLIS = 10_000;
 
-    private PageMain() {}
+    @Mixin
+    final Folders folders = new Folders();
+
+    @Parameters(paramLabel = "URL")
+    String url = "";
 
     public static void main(String[] args) {
-        if (args.length != 3) {
-            System.err.println("usage: PageMain URL CONFIGURATION-FOLDER HOME-FOLDER");
-            System.exit(64);
-        }
+        Commands.exit(new PageMain(), args);
+    }
+
+    @Override
+    public Integer call() {
         try {
-            HttpURLConnection connection = connection(args[0], Path.of(args[1]), Path.of(args[2]), System.getenv());
+            HttpURLConnection connection = connection(url, folders.configuration, folders.home, System.getenv());
             boolean good = connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST;
             try (InputStream page = good ? connection.getInputStream() : connection.getErrorStream()) {
                 page.transferTo(System.out);
-                System.out.flush();
             }
-            System.exit(good ? 0 : 1);
+            return good ? 0 : 1;
         } catch (IOException | GeneralSecurityException | IllegalArgumentException | GatewayException e) {
-            System.err.println(args[0] + ": " + e);
-            System.exit(1);
+            System.err.println(url + ": " + e);
+            return 1;
         }
     }
 

@@ -10,89 +10,65 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.concurrent.Callable;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
-import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * The command {@code mqtt.sh passwd [-f FILE] [-d] [--stdin] [--scram] USER}, which changes the file of users for
  * {@code auth=file}. It reads the password from the terminal or the standard input, because other users of the host can
  * see the arguments of a process. Exit codes: 64 wrong usage, 1 other errors.
  */
-final class PasswdMain {
+@Command(name = "passwd")
+final class PasswdMain implements Callable<Integer> {
 
-    private static final int USAGE = 64;
-    private static final String ARGUMENTS = "[-f FILE] [-d] [--stdin] [--scram] USER";
+    @Option(names = "-f", paramLabel = "FILE")
+    Path path = Path.of("conf/users");
 
-    private PasswdMain() {}
+    @Option(names = "-d")
+    boolean delete;
 
-    private record Arguments(Path file, String user, boolean delete, boolean fromInput, boolean forScram) {}
+    @Option(names = "--stdin")
+    boolean fromInput;
+
+    @Option(names = "--scram")
+    boolean forScram;
+
+    @Parameters(paramLabel = "USER")
+    String user = "";
 
     public static void main(String[] args) {
-        try {
-            run(parse(args));
-        } catch (ConfigurationException e) {
-            Launch.end("passwd", USAGE, e.getMessage());
-        } catch (IOException | IllegalArgumentException e) {
-            Launch.end("passwd", 1, e instanceof IOException ? e.toString() : e.getMessage());
-        }
+        Commands.exit(new PasswdMain(), args);
     }
 
-    private static Arguments parse(String... args) {
-        Path file = Path.of("conf/users");
-        String user = null;
-        boolean delete = false;
-        boolean fromInput = false;
-        boolean forScram = false;
-        for (int i = 0; i < args.length; i++) {
-            switch (args[i]) {
-                case "-f" -> file = Path.of(following(args, i++));
-                case "-d" -> delete = true;
-                case "--stdin" -> fromInput = true;
-                case "--scram" -> forScram = true;
-                default -> user = user == null && !args[i].startsWith("-") ? args[i] : unexpected(args[i]);
-            }
-        }
-        if (user == null) {
-            throw new ConfigurationException("no user (expected: " + ARGUMENTS + ")");
-        }
+    @Override
+    public Integer call() throws IOException {
         String fault = Users.nameFault(user);
         fault = fault == null && forScram ? Users.scramNameFault(user) : fault;
         if (fault != null) {
-            throw new ConfigurationException("user name: " + fault);
+            System.err.println("passwd: user name: " + fault);
+            return Commands.USAGE;
         }
-        return new Arguments(file, user, delete, fromInput, forScram);
+        System.out.println(path + ": " + user + " " + (delete ? deleteUser() : setPassword()));
+        return 0;
     }
 
-    private static String following(String[] args, int index) {
-        if (index + 1 == args.length) {
-            throw new ConfigurationException(args[index] + ": no value (expected: a path)");
+    private String deleteUser() throws IOException {
+        if (!new UsersFile(path).delete(user)) {
+            throw new IllegalArgumentException(user + ": no such user in " + path);
         }
-        return args[index + 1];
+        return "deleted";
     }
 
-    private static String unexpected(String argument) {
-        throw new ConfigurationException(argument + " (expected: " + ARGUMENTS + ")");
-    }
-
-    private static void run(Arguments arguments) throws IOException {
-        UsersFile file = new UsersFile(arguments.file());
-        boolean known;
-        if (arguments.delete()) {
-            known = file.delete(arguments.user());
-            if (!known) {
-                throw new IllegalArgumentException(arguments.user() + ": no such user in " + arguments.file());
-            }
-        } else {
-            byte[] password = arguments.fromInput() ? passwordOfInput() : passwordOfTerminal();
-            known = file.put(
-                    arguments.user(),
-                    arguments.forScram() ? PasswordHash.ofScram(password) : PasswordHash.of(password));
-            Arrays.fill(password, (byte) 0);
-        }
-        System.out.println(arguments.file() + ": " + arguments.user() + " "
-                + (arguments.delete() ? "deleted" : known ? "has a new password" : "added"));
+    private String setPassword() throws IOException {
+        byte[] password = fromInput ? passwordOfInput() : passwordOfTerminal();
+        PasswordHash hash = forScram ? PasswordHash.ofScram(password) : PasswordHash.of(password);
+        Arrays.fill(password, (byte) 0);
+        return new UsersFile(path).put(user, hash) ? "has a new password" : "added";
     }
 
     private static byte[] passwordOfInput() throws IOException {

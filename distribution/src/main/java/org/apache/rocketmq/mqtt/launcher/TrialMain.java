@@ -17,7 +17,7 @@ final class TrialMain {
     private TrialMain() {}
 
     public static void main(String[] args) throws IOException {
-        Path home = Path.of(args[0]);
+        Path home = Launch.Arguments.parse("--home", args[0]).folders.home; // loads the classes of the parser too
         try (MemoryRocketMq rocketMq = new MemoryRocketMq()) {
             Settings settings = Settings.load(
                     home,

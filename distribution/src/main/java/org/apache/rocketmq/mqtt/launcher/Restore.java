@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.launcher.config.HomeFiles;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Restores a {@link Backup} while no process uses the data. It checks the whole backup before the first change, and
+ * deletes nothing: what it replaces gets a name with {@link #REPLACED}. New files belong to the owner of the home
+ * folder, and only this user can read them.
+ */
+final class Restore {
+
+    static final String REPLACED = "before-restore";
+
+    private final ZipFile zip;
+    private final Path home;
+    private final UserPrincipal owner;
+    private final String suffix = REPLACED + "-" + Instant.now().toString().replace(":", "");
+    private final List<String> report = new ArrayList<>();
+
+    private Restore(ZipFile zip, Path home) throws IOException {
+        this.zip = zip;
+        this.home = home.toAbsolutePath();
+        this.owner = Files.getOwner(this.home);
+    }
+
+    /**
+     * @param metadataOnly whether to keep everything else, as for the backup of another member
+     * @return a line for each change
+     */
+    static List<String> run(Path file, Folders folders, Map<String, String> environment, boolean metadataOnly)
+            throws IOException {
+        try (ZipFile zip = new ZipFile(file.toFile())) {
+            Restore restore = new Restore(zip, folders.home);
+            restore.verify();
+            if (metadataOnly) {
+                restore.restoreMetadataOnly(HomeFiles.load(folders.configuration, folders.home, environment));
+            } else {
+                restore.restoreAll(restore.namedByBackup(environment));
+            }
+            return restore.report;
+        } catch (ZipException e) {
+            throw new IOException(file + ": " + e.getMessage() + " (expected: a complete backup)", e);
+        }
+    }
+
+    private void verify() throws IOException {
+        if (!Backup.COMMENT.equals(zip.getComment())) {
+            throw new ZipException("another kind of file, or of a later release");
+        }
+        for (ZipEntry entry : zip.stream().toList()) {
+            List<String> parts = Arrays.asList(entry.getName().split("/", -1));
+            if (parts.contains("..") || parts.contains("")) {
+                throw new ZipException(entry + " is not a path inside its folder");
+            }
+            try (CheckedInputStream content = new CheckedInputStream(zip.getInputStream(entry), new CRC32())) {
+                content.transferTo(OutputStream.nullOutputStream());
+                if (content.getChecksum().getValue() != entry.getCrc()) {
+                    throw new ZipException(entry + " is damaged");
+                }
+            }
+        }
+    }
+
+    /** The configuration in the backup decides where the other files belong. */
+    private HomeFiles namedByBackup(Map<String, String> environment) throws IOException {
+        Path configuration = Files.createTempDirectory("restore");
+        try {
+            for (Map.Entry<String, ZipEntry> each : entries(Backup.CONF).entrySet()) {
+                write(each.getValue(), configuration.resolve(each.getKey()));
+            }
+            return HomeFiles.load(configuration, home, environment);
+        } finally {
+            FileSystemUtils.deleteRecursively(configuration);
+        }
+    }
+
+    private void restoreMetadataOnly(HomeFiles named) throws IOException {
+        if (entries(Backup.META).isEmpty()) {
+            throw new IOException(zip.getName() + ": has no metadata (expected: the backup of a member)");
+        }
+        try (DataFolder meta = lock(named.metaDirectory())) {
+            replaceMetadata(meta.path());
+        }
+    }
+
+    private void restoreAll(HomeFiles named) throws IOException {
+        Map<Path, ZipEntry> files = new TreeMap<>();
+        entries(Backup.CONF)
+                .forEach((name, entry) -> files.put(home.resolve("conf").resolve(name), entry));
+        entries(Backup.EXT)
+                .forEach((name, entry) -> files.put(home.resolve("ext").resolve(name), entry));
+        for (Map.Entry<String, ZipEntry> each : entries(Backup.KEYS).entrySet()) {
+            Path target = named.files().get(each.getKey());
+            if (target == null) {
+                throw new IOException(each.getKey() + ": not set, but the backup has its file (expected: the variables"
+                        + " with which the backup was made)");
+            }
+            files.put(target, each.getValue());
+        }
+        try (DataFolder node = entries(Backup.NODE).isEmpty() ? null : lock(named.nodeDirectory());
+                DataFolder meta = entries(Backup.META).isEmpty() ? null : lock(named.metaDirectory())) {
+            if (node != null) {
+                entries(Backup.NODE)
+                        .forEach((name, entry) -> files.put(node.path().resolve(name), entry));
+            }
+            if (meta != null) {
+                replaceMetadata(meta.path());
+            }
+            for (Map.Entry<Path, ZipEntry> each : files.entrySet()) {
+                replaceFile(each.getValue(), each.getKey());
+            }
+        }
+    }
+
+    private DataFolder lock(Path folder) throws IOException {
+        createFolder(folder);
+        DataFolder locked = DataFolder.open(folder);
+        giveToOwner(folder.resolve(DataFolder.LOCK));
+        return locked;
+    }
+
+    /** Moves the old metadata into a subfolder, because the folder itself may be a mount point. */
+    private void replaceMetadata(Path folder) throws IOException {
+        Path replaced = folder.resolve(suffix);
+        try (Stream<Path> present = Files.list(folder)) {
+            for (Path old : present.filter(MemberFiles::isOwn).toList()) {
+                createFolder(replaced);
+                Files.move(old, replaced.resolve(old.getFileName()));
+            }
+        }
+        for (Map.Entry<String, ZipEntry> each : entries(Backup.META).entrySet()) {
+            write(each.getValue(), folder.resolve(each.getKey()));
+        }
+        restored(folder, replaced);
+    }
+
+    /** Leaves an equal file alone, which may be in a folder that cannot be written. */
+    private void replaceFile(ZipEntry entry, Path target) throws IOException {
+        Path replaced = target.resolveSibling(target.getFileName() + "." + suffix);
+        if (Files.exists(target)) {
+            try (InputStream content = zip.getInputStream(entry)) {
+                if (Arrays.equals(content.readAllBytes(), Files.readAllBytes(target))) {
+                    return;
+                }
+            }
+        }
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            Files.move(target, replaced);
+        }
+        write(entry, target);
+        restored(target, replaced);
+    }
+
+    private void restored(Path target, Path replaced) {
+        report.add(target + (Files.exists(replaced) ? " (replaced: " + replaced.getFileName() + ")" : ""));
+    }
+
+    private void write(ZipEntry entry, Path target) throws IOException {
+        createFolder(target.resolve("..").normalize());
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (InputStream content = zip.getInputStream(entry);
+                FileChannel file = FileChannel.open(target, options, AtomicFile.OWNER_ONLY)) {
+            content.transferTo(Channels.newOutputStream(file));
+            file.force(true);
+        }
+        giveToOwner(target);
+    }
+
+    private void createFolder(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            createFolder(folder.resolve("..").normalize());
+            giveToOwner(Files.createDirectory(folder));
+        }
+    }
+
+    /** If root restores the files, a service with another user must be able to use them. */
+    private void giveToOwner(Path path) throws IOException {
+        if (Files.getOwner(path).getName().equals("root")) {
+            Files.setOwner(path, owner);
+        }
+    }
+
+    /** The entries in a folder of the backup, by their paths in it. */
+    private Map<String, ZipEntry> entries(String prefix) {
+        Map<String, ZipEntry> found = new TreeMap<>();
+        zip.stream()
+                .filter(entry -> entry.getName().startsWith(prefix))
+                .forEach(entry -> found.put(entry.getName().substring(prefix.length()), entry));
+        return found;
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command {@code restore [--metadata-only] FILE} of both scripts. */
+@Command(name = "restore")
+final class RestoreMain implements Callable<Integer> {
+
+    @Mixin
+    final Folders folders = new Folders();
+
+    @Option(names = "--metadata-only")
+    boolean metadataOnly;
+
+    @Parameters(paramLabel = "FILE")
+    Path file = Path.of("");
+
+    public static void main(String[] args) {
+        Commands.exit(new RestoreMain(), args);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Restore.run(file, folders, System.getenv(), metadataOnly)
+                .forEach(line -> System.out.println("restored " + line));
+        return 0;
+    }
+}

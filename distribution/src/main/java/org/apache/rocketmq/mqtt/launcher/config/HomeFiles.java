@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The folders and files that the configuration names, for backups. They need not exist.
+ *
+ * @param files by the name of their key
+ */
+public record HomeFiles(Path metaDirectory, Path nodeDirectory, SortedMap<String, Path> files) {
+
+    private static final List<String> PATHS =
+            List.of(Syntax.path().expectation(), Syntax.pathOrNone().expectation());
+
+    /** @throws ConfigurationException with all values that are not allowed */
+    public static HomeFiles load(Path directory, Path home, Map<String, String> environment) {
+        Configuration values = ConfigurationReader.read(directory, environment);
+        SortedMap<String, Path> files = new TreeMap<>();
+        for (Key<?> key : Keys.ALL) {
+            if (PATHS.contains(key.syntax().expectation())
+                    && values.get(key) instanceof String path
+                    && !path.isEmpty()) {
+                files.put(key.name(), home.resolve(path).toAbsolutePath().normalize());
+            }
+        }
+        Path meta = Objects.requireNonNull(files.remove(MetaKeys.DIRECTORY.name()));
+        Path node = Objects.requireNonNull(files.remove(ClusterKeys.NODE_DIRECTORY.name()));
+        return new HomeFiles(meta, node, files);
+    }
+}
