@@ -192,7 +192,7 @@ public final class ConfigurationReader {
             }
         } else if (key.support() == Key.Support.IGNORED) {
             warnings.add(where + ": " + name + ": has no effect: " + key.description());
-        } else if (!isUsable && Spelling.isEmpty(meant)) {
+        } else if (Spelling.isEmpty(meant) && key.syntax().parse("").isEmpty()) {
             warnings.add(where + ": " + name + ": empty, so the default applies: " + key.fallback());
         } else if (!isUsable) {
             String shown = key.support() == Key.Support.SECRET ? "(secret)" : value;
