@@ -29,6 +29,9 @@ final class ClassArchiveTest {
         try {
             gateway.start();
             gateway.publish();
+            assertThat(gateway.mqadmin("clusterList"))
+                    .contains("DefaultCluster")
+                    .doesNotContain("Exception");
             await().atMost(5, TimeUnit.MINUTES).until(() -> archives().size() == 2);
             gateway.stop();
 
