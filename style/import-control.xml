@@ -111,7 +111,6 @@
     <allow pkg="picocli"/>
     <allow pkg="org.springframework"/>
     <allow pkg="io.micrometer"/>
-    <allow pkg="picocli"/>
     <allow pkg="ch.qos.logback"/>
 
     <!-- How many files the process may open. -->
