@@ -65,6 +65,7 @@
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>README.md</include>
+        <include>README.zh-CN.md</include>
         <include>CONTRIBUTING.md</include>
         <include>SECURITY.md</include>
       </includes>

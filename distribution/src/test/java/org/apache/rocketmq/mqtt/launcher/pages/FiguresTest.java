@@ -15,7 +15,7 @@ final class FiguresTest {
     private static final Pattern FIGURE = Pattern.compile("\\*\\*(\\d[^*]*)\\*\\*");
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md"})
+    @ValueSource(strings = {"README.md", "README.zh-CN.md"})
     void readmeHasTheFiguresOfTheBenchmarks(String readme) throws IOException {
         List<String> measured = Page.of("docs/benchmarks.md").find(FIGURE);
 
