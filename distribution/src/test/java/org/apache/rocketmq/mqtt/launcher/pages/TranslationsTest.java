@@ -40,7 +40,8 @@ final class TranslationsTest {
     @MethodSource("translations")
     void hasTheSameCommandsAndCode(Translation pages) {
         assertThat(blocks(pages.chinese)).containsExactlyElementsOf(blocks(pages.english));
-        assertThat(pages.chinese.find(INDENTED_COMMAND)).containsExactlyElementsOf(pages.english.find(INDENTED_COMMAND));
+        assertThat(pages.chinese.find(INDENTED_COMMAND))
+                .containsExactlyElementsOf(pages.english.find(INDENTED_COMMAND));
         assertThat(pages.chinese.inlineCode()).hasSameElementsAs(pages.english.inlineCode());
     }
 
@@ -53,8 +54,10 @@ final class TranslationsTest {
     @ParameterizedTest
     @MethodSource("translations")
     void isLinkedBothWays(Translation pages) {
-        assertThat(pages.english.links()).contains(pages.chinese.path().getFileName().toString());
-        assertThat(pages.chinese.links()).contains(pages.english.path().getFileName().toString());
+        assertThat(pages.english.links())
+                .contains(pages.chinese.path().getFileName().toString());
+        assertThat(pages.chinese.links())
+                .contains(pages.english.path().getFileName().toString());
     }
 
     private static List<String> blocks(Page page) {
