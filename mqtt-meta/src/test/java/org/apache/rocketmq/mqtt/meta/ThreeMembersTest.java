@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -301,11 +302,12 @@ final class ThreeMembersTest {
                     .containsExactlyInAnyOrderElementsOf(LongStream.range(first, first + clients.size())
                             .boxed()
                             .toList());
-            for (ClientId client : clients) {
-                assertThat(done(node.sessions().claim(client, false, null)).isPresent())
-                        .as("session of " + client)
-                        .isTrue();
-            }
+            clients.stream()
+                    .collect(Collectors.toMap(
+                            client -> client, client -> node.sessions().claim(client, false, null)))
+                    .forEach((client, claim) -> assertThat(done(claim).isPresent())
+                            .as("session of " + client)
+                            .isTrue());
             assertThat(done(node.bookmarks().load(""))).isEqualTo(Map.of());
         }
     }
