@@ -38,7 +38,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
-    <!-- Test classes at the same time, each in a JVM of its own. More than one in modules where they mostly wait, or use one core. -->
+    <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the last has two. -->
     <tests.at.once>1</tests.at.once>
     <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
     <jdk.test.flags/>
@@ -800,9 +800,11 @@
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:HandleTestAssertionLibraries=true</arg>
-                <!-- javac ends before the optimizing compiler of its JVM pays off. -->
+                <!-- javac ends before the optimizing compiler of its JVM pays off. Its own classes need no verification. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
+                <arg>-J-XX:-BytecodeVerificationRemote</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -308,6 +308,8 @@
                 <id>default-test</id>
                 <configuration>
                   <excludedGroups>packaged</excludedGroups>
+                  <!-- Each run ends with short classes, so that its JVMs end together. -->
+                  <runOrder>alphabetical</runOrder>
                 </configuration>
               </execution>
               <execution>
@@ -333,6 +335,7 @@
                 </goals>
                 <configuration>
                   <groups>any-rocketmq</groups>
+                  <runOrder>reversealphabetical</runOrder>
                   <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                   <reportNameSuffix>rocketmq-4.9</reportNameSuffix>
                   <systemPropertyVariables>
@@ -348,6 +351,7 @@
                 </goals>
                 <configuration>
                   <groups>secured-rocketmq</groups>
+                  <runOrder>reversealphabetical</runOrder>
                   <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                   <reportNameSuffix>rocketmq-secured</reportNameSuffix>
                   <systemPropertyVariables>

@@ -13,10 +13,6 @@
   <artifactId>mqtt-cs</artifactId>
   <description>The MQTT side: connections, sessions, delivery.</description>
 
-  <properties>
-    <tests.at.once>2</tests.at.once>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>

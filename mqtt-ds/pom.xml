@@ -13,10 +13,6 @@
   <artifactId>mqtt-ds</artifactId>
   <description>The RocketMQ side: light queues, the message store, arrivals.</description>
 
-  <properties>
-    <tests.at.once>2</tests.at.once>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>${project.groupId}</groupId>
