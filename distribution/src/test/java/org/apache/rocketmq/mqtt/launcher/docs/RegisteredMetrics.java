@@ -20,8 +20,8 @@ import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 public final class RegisteredMetrics {
 
     private static final Pattern REGISTERED =
-            Pattern.compile("\\b(counter|count|timer|gauge|Gauge)\\((?:meters,)?\\s*\"(mqtt_\\w*[a-z])\"");
-    private static final Pattern DISCARD = Pattern.compile("\\bdiscard\\(\"(\\w+)\"\\)");
+            Pattern.compile("\\b(counter|count|timer|gauge|Gauge)\\((?:[\\w.()]+,)?\\s*\"(mqtt_\\w*[a-z])\"");
+    private static final Pattern DISCARD = Pattern.compile("\\bdiscard(?:ed\\.apply)?\\(\"(\\w+)\"\\)");
     private static final Pattern TEXT = Pattern.compile("\"(\\w+)\"");
 
     /** What the pools of the authenticators check. The code builds the names of their metrics from it. */
