@@ -14,6 +14,7 @@
   <description>The launchers and what is shipped: the only module that sees all the others.</description>
 
   <properties>
+    <version.file>${project.build.outputDirectory}/org/apache/rocketmq/mqtt/launcher/version.properties</version.file>
     <tests.at.once>2</tests.at.once>
   </properties>
 
@@ -78,18 +79,14 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Sets build.version, for the names of the archives and their folder. -->
             <id>version</id>
             <phase>generate-resources</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
-              <exportAntProperties>true</exportAntProperties>
               <target>
-                <property name="version.file" location="${project.build.outputDirectory}/org/apache/rocketmq/mqtt/launcher/version.txt"/>
                 <ant antfile="src/main/ant/version.xml" dir="${project.basedir}" target="version"/>
-                <loadfile property="build.version" srcfile="${version.file}"/>
               </target>
             </configuration>
           </execution>
@@ -289,6 +286,26 @@
                     <ant antfile="src/main/ant/libraries.xml" dir="${project.basedir}" target="libraries"/>
                     <ant antfile="src/main/ant/pages.xml" dir="${project.basedir}" target="pages"/>
                   </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- Sets build.version, for the names of the archives and their folder. -->
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <id>version</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>
+                    <file>${version.file}</file>
+                  </files>
                 </configuration>
               </execution>
             </executions>

@@ -45,9 +45,9 @@
     <condition property="is.unchanged">
       <resourcesmatch>
         <file file="${version.file}"/>
-        <string value="${project.version}-${build.id}"/>
+        <string value="build.version=${project.version}-${build.id}"/>
       </resourcesmatch>
     </condition>
-    <echo unless:set="is.unchanged" file="${version.file}" message="${project.version}-${build.id}"/>
+    <echo unless:set="is.unchanged" file="${version.file}" message="build.version=${project.version}-${build.id}"/>
   </target>
 </project>

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.util.Properties;
 
 /** The version of this build, with its commit. {@code src/main/ant/version.xml} writes it. */
 final class Version {
@@ -11,8 +11,12 @@ final class Version {
     private Version() {}
 
     static String text() {
-        try (InputStream file = Version.class.getResourceAsStream("version.txt")) {
-            return file == null ? "unpackaged" : new String(file.readAllBytes(), StandardCharsets.UTF_8);
+        Properties build = new Properties();
+        try (InputStream file = Version.class.getResourceAsStream("version.properties")) {
+            if (file != null) {
+                build.load(file);
+            }
+            return build.getProperty("build.version", "unpackaged");
         } catch (IOException e) {
             return "unknown (" + e + ")";
         }

@@ -43,7 +43,8 @@ final class ArchiveTest {
 
     @Test
     void archiveAndItsFolderAreNamedByTheBuild() throws Exception {
-        String version = Files.readString(Path.of("target/classes/org/apache/rocketmq/mqtt/launcher/version.txt"));
+        Path file = Path.of("target/classes/org/apache/rocketmq/mqtt/launcher/version.properties");
+        String version = Files.readString(file).replace("build.version=", "");
         String name = "rocketmq-mqtt-" + version;
 
         assertThat(version).matches("\\d.*-(src)?[0-9a-f]{8,}");
