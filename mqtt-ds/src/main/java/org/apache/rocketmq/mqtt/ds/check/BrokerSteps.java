@@ -57,7 +57,7 @@ final class BrokerSteps {
         lines.add("Set in its broker.conf:");
         settings.forEach(finding -> lines.add("  " + line(finding)));
         lines.add("Start the broker, and wait until this lists it before you go on with the next one:");
-        lines.add("  bin/mqadmin clusterList -n " + quotedList(nameServers));
+        lines.add("  bin/mqadmin clusterList -n " + nameServers);
         return lines;
     }
 
@@ -77,11 +77,6 @@ final class BrokerSteps {
         return path.matches("[\\w./$-]+") ? path : "'" + path.replace("'", "'\\''") + "'";
     }
 
-    /** A shell would end the command at the semicolon between two name servers. */
-    private static String quotedList(String nameServers) {
-        return nameServers.matches("[\\w.:-]+") ? nameServers : "'" + nameServers + "'";
-    }
-
     private static String line(Finding finding) {
         return finding.key() + "=" + value(finding);
     }
@@ -94,7 +89,7 @@ final class BrokerSteps {
     private static List<String> update(BrokerFacts facts, List<Finding> settings, String nameServers) {
         List<String> lines = new ArrayList<>();
         lines.add("Commands that take effect at once:");
-        settings.forEach(finding -> lines.add("  bin/mqadmin updateBrokerConfig -n " + quotedList(nameServers) + " -b "
+        settings.forEach(finding -> lines.add("  bin/mqadmin updateBrokerConfig -n " + nameServers + " -b "
                 + facts.server().address() + " -k " + finding.key() + " -v " + value(finding)));
         lines.add("Lines of its broker.conf, so that they hold after its next start:");
         settings.forEach(finding -> lines.add("  " + line(finding)));
@@ -145,11 +140,11 @@ final class BrokerSteps {
         if (!denial.answer().contains("has no permission")) { // the user is unknown
             lines.add(
                     "If the cluster does not have this user yet (if it has the user with another secret, use updateUser):");
-            lines.add("  bin/mqadmin createUser -n " + quotedList(nameServers) + " -c " + cluster + " -u " + user
-                    + " -p " + AccessRights.SECRET + " -t Normal");
+            lines.add("  bin/mqadmin createUser -n " + nameServers + " -c " + cluster + " -u " + user + " -p "
+                    + AccessRights.SECRET + " -t Normal");
         }
         lines.add(
                 "With the keys of an administrator in conf/tools.yml (accessKey: NAME, secretKey: KEY, on two lines):");
-        AccessRights.commands(quotedList(nameServers), cluster, user).forEach(command -> lines.add("  " + command));
+        AccessRights.commands(nameServers, cluster, user).forEach(command -> lines.add("  " + command));
     }
 }
