@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.structure.ClassGraph;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules for packages and classes inside a module. Those between modules are in style/import-control.xml. */
+final class StructureTest {
+
+    /** The cycles that remain, by module. An entry without its cycle fails too. */
+    private static final Map<String, List<String>> KNOWN = Map.of(
+            // Nodes names Feature, and other internal classes use ports.
+            "mqtt-common", List.of("packages common.internal common.port"),
+            // Plug-ins use DataServer, EventPublisher and Gateways, so these cannot move.
+            "mqtt-ds", List.of("packages ds ds.event"));
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mqtt-common",
+                "mqtt-embedded",
+                "mqtt-ds",
+                "mqtt-cs",
+                "mqtt-meta",
+                "mqtt-api",
+                "mqtt-example",
+                "distribution"
+            })
+    void hasNoPackageCycleAndNoCycleOfMoreThanFiveClasses(String module) throws Exception {
+        assertThat(graphOf(module).cycles()).containsExactlyInAnyOrderElementsOf(KNOWN.getOrDefault(module, List.of()));
+    }
+
+    /** Another protocol can then use these packages as they are. */
+    @Test
+    void deliveryAndStoredSessionsKnowNeitherChannelsNorPackets() throws Exception {
+        ClassGraph graph = graphOf("mqtt-cs");
+        List<String> uses = new ArrayList<>();
+        for (String user : List.of("cs.deliver", "cs.persist", "cs.share")) {
+            uses.addAll(graph.uses(user, "io.netty.channel"));
+            uses.addAll(graph.uses(user, "cs.codec"));
+        }
+
+        assertThat(uses).isEmpty();
+    }
+
+    private static ClassGraph graphOf(String module) throws Exception {
+        return ClassGraph.of(Path.of("..", module, "target", "classes"));
+    }
+}
