@@ -17,8 +17,6 @@ final class StructureTest {
 
     /** The cycles that remain, by module. An entry without its cycle fails too. */
     private static final Map<String, List<String>> KNOWN = Map.of(
-            // Nodes names Feature, and other internal classes use ports.
-            "mqtt-common", List.of("packages common.internal common.port"),
             // Plug-ins use DataServer, EventPublisher and Gateways, so these cannot move.
             "mqtt-ds", List.of("packages ds ds.event"));
 

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /** @deprecated use {@link SingleNode} */
 @Deprecated

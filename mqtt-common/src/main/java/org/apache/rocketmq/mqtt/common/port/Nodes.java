@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.common.port;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /** The live gateway nodes, including this one, as this node last heard. Safe for any thread; no method blocks. */
 public interface Nodes {

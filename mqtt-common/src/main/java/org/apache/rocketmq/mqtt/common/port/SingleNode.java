@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /** The node of a cluster without other nodes. It always has a valid lease, and holds every duty once it is ready. */
 public final class SingleNode implements Nodes, Duties {

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.mqtt.common.internal.Feature;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 

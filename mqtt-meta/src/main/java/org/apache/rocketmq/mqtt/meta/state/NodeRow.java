@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.rocketmq.mqtt.common.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 
 /**
  * A node with a lease.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.internal;
+package org.apache.rocketmq.mqtt.common.port.internal;
 
 /**
  * A format that gateways of earlier releases cannot read. A gateway uses it only while all live gateways support it. From
