@@ -169,7 +169,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Starts to fetch the next messages if the cursor is behind the window. Returns whether a request was made. */
     boolean fetch() {
-        if (cursor == null || !cursor.needsFetch() || peek() != null) {
+        if (cursor == null || !cursor.needsFetch() || peek() != null || !cursor.needsFetch()) { // peek may restart it
             return false;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
