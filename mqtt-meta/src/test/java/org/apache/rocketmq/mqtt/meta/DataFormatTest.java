@@ -17,7 +17,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
@@ -45,6 +50,9 @@ final class DataFormatTest {
         try (Metadata held = start(true)) {
             assertThat(Feature.values()).noneMatch(held.nodes()::allSupport);
             assertThat(held.sessions().storesSentAhead()).isFalse();
+            assertThat(retainOverHttp(held))
+                    .as("a revision, which the earlier release would not count")
+                    .isZero();
         }
         UUID group = idAsTheEarlierReleaseReadsIt();
         assertThat(directory.resolve("raft/" + group)).isDirectory();
@@ -52,6 +60,7 @@ final class DataFormatTest {
         try (Metadata free = start(false)) {
             assertThat(Feature.values()).allMatch(free.nodes()::allSupport);
             assertThat(free.sessions().storesSentAhead()).isTrue();
+            assertThat(retainOverHttp(free)).isPositive();
         }
         assertThatThrownBy(this::idAsTheEarlierReleaseReadsIt).hasMessageEndingWith("needs a later release");
 
@@ -101,6 +110,14 @@ final class DataFormatTest {
 
     private MetaSettings separateMember() {
         return new MetaSettings("127.0.0.1:1", List.of("127.0.0.1:1"), directory, MetaSettings.Timing.DEFAULT, null);
+    }
+
+    private static long retainOverHttp(Metadata node) {
+        Message message = new Message(new TopicName("a"), Payload.ofUtf8("on"), Qos.AT_LEAST_ONCE, true, null);
+        return node.retained()
+                .put(message, new RetainedStore.Origin.Backend(System.currentTimeMillis(), false))
+                .toCompletableFuture()
+                .join();
     }
 
     private static boolean hasSession(Metadata node) {

@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -14,11 +15,13 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Stores retained messages in the metadata, with one command or query for each call. Safe for any thread. */
-record MetaRetainedStore(MetaOperations meta, String node) implements RetainedStore {
+record MetaRetainedStore(MetaOperations meta, String node, NodeLease lease) implements RetainedStore {
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
-        if (origin instanceof Origin.Backend backend && backend.isStored()) {
+        // While features are held, members of an earlier release may apply the entry. They give such a message no
+        // revision.
+        if (origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))) {
             return meta.done(new Command.Retain(node, message, backend.storedAtMillis(), origin, false))
                     .thenApply(outcome -> 0L);
         }

@@ -76,7 +76,7 @@ public final class Metadata implements AutoCloseable {
         this.meta = new MetaOperations(client, routePoller, new RouteBarrier(transport, meters, scheduler));
         this.wills = new MetaWillStore(meta, node, lease::incarnation);
         this.sessions = new MetaSessionStore(meta, node, lease, wills::report);
-        this.retained = new MetaRetainedStore(meta, node);
+        this.retained = new MetaRetainedStore(meta, node, lease);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis());
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
         this.routes =
