@@ -110,8 +110,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         merge.ready();
     }
 
+    /** An ended subscription must not return to the merge: its position never advances, so all others would wait. */
     void changed() {
-        merge.changed(this);
+        if (!subscription.isClosed()) {
+            merge.changed(this);
+        }
     }
 
     /** Whether the session has got or passed messages of this broker, or knows that there are some. */

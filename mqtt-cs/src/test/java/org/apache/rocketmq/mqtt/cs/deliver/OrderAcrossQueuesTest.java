@@ -202,6 +202,27 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void aSubscriptionThatEndsBeforeItsRetainedMessagesAreSentHoldsNoOtherBack() {
+        TestClient publisher = gateway.connect("publisher");
+        for (int id = 1; id <= 2 * WINDOW; id++) {
+            publisher.send(Bytes.frame(0x33, text("c/" + id), Bytes.number(id), Bytes.utf8("retained")));
+        }
+        client.subscribe("a", 1);
+        client.send(Bytes.subscribe(1, "c/#", 1));
+        gateway.store("c/1", "waits", 1);
+        client.send(Bytes.unsubscribe(2, "c/#"));
+        gateway.pass(KnownMessagesWait.LONGEST);
+        assertThat(client.received()).last().isEqualTo("UNSUBACK 2");
+        for (int id = 1; id <= WINDOW; id++) {
+            client.send(Bytes.frame(0x40, Bytes.number(id)));
+        }
+
+        gateway.store("a", "later", 1);
+
+        assertThat(client.payloads()).containsExactly("later");
+    }
+
+    @Test
     void sendsQos0WhileAnotherFilterWaitsForTheWindow() {
         client.subscribe("a", 1);
         client.subscribe("b", 1);
