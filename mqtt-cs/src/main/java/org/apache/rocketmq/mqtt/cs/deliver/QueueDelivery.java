@@ -143,7 +143,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** The other queues stop waiting for this one until it has a message. Returns false if it has one, or expects none. */
     boolean giveUpWaiting() {
-        boolean isStuck = peek() == null && nextPosition() != Cursor.NONE;
+        boolean awaitsItsTurn = peek() != null || (cursor != null && cursor.needsFetch());
+        boolean isStuck = !awaitsItsTurn && nextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
         return isStuck;
     }

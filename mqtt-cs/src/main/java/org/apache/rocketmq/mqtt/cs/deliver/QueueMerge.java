@@ -230,7 +230,7 @@ final class QueueMerge extends MessageSource {
 
     private void checkProgress() {
         timer = null;
-        if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE) {
+        if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
             for (QueueDelivery queue : queues) {
                 if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
                     changed(queue);

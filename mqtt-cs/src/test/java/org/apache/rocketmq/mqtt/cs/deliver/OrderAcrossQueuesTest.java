@@ -223,6 +223,21 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne() {
+        List.of("a", "b", "c/1").forEach(filter -> client.subscribe(filter, 0));
+        announce("a", "unreadable");
+        fakes.store.setReadsAtOnce(true);
+        List<String> numbers =
+                IntStream.range(0, 60).mapToObj(Integer::toString).toList();
+        numbers.forEach(number -> gateway.store(Integer.parseInt(number) % 2 == 0 ? "b" : "c/1", number, 0));
+        assertThat(client.payloads()).isEmpty();
+
+        gateway.pass(QueueMerge.LONGEST_WAIT);
+
+        assertThat(client.payloads()).isEqualTo(numbers);
+    }
+
+    @Test
     void sendsQos0WhileAnotherFilterWaitsForTheWindow() {
         client.subscribe("a", 1);
         client.subscribe("b", 1);
