@@ -57,6 +57,8 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** The subscription is new: live messages wait until the retained messages are read. */
     private boolean awaitsPrefetch;
 
+    private boolean awaitsConfirmation;
+
     /** Revision up to which the retained messages were read: live messages up to it are duplicates. */
     private long prefetchedUpTo;
 
@@ -157,14 +159,10 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         return queue.equals(((Delivery.Queued) delivery.source()).queue());
     }
 
-    /** The client wants no retained messages: live ones do not wait for them. */
-    public void skipRetained() {
-        prefetched(0);
-    }
-
-    /** Pauses a new subscription until its retained messages are read. */
-    public void awaitPrefetch() {
+    /** Pauses a new subscription until it is {@link #confirmed}. Its retained messages are read before that. */
+    public void awaitConfirmation() {
         awaitsPrefetch = true;
+        awaitsConfirmation = true;
         pause();
     }
 
@@ -177,6 +175,14 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         if (awaitsPrefetch) {
             awaitsPrefetch = false;
             prefetchedUpTo = revision;
+        }
+    }
+
+    /** The client knows that it has this subscription. Only the first call has an effect. */
+    public void confirmed() {
+        if (awaitsConfirmation) {
+            awaitsConfirmation = false;
+            awaitsPrefetch = false;
             resume();
         }
     }

@@ -43,6 +43,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** Whether the group gives no messages because the client does not take those that it has. */
     private boolean stalled;
 
+    private boolean awaitsConfirmation;
     private boolean stopped;
     private boolean closed;
 
@@ -79,6 +80,19 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** Sets the QoS and the options for the following messages. */
     public void grant(Subscription subscription) {
         wanted = subscription;
+    }
+
+    /** The messages of a new subscription wait until it is {@link #confirmed}. */
+    public void awaitConfirmation() {
+        awaitsConfirmation = true;
+    }
+
+    /** The client knows that it has this subscription. */
+    public void confirmed() {
+        if (awaitsConfirmation) {
+            awaitsConfirmation = false;
+            sources.ready(this);
+        }
     }
 
     @Override
@@ -131,7 +145,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     int deliver(int max) {
         stopReason = StopReason.IDLE;
         int delivered = 0;
-        while (!waiting.isEmpty()) {
+        while (!waiting.isEmpty() && !awaitsConfirmation) {
             GroupMessage next = waiting.element();
             boolean isRemoved = removed.contains(next);
             Qos qos = isRemoved ? Qos.EXACTLY_ONCE : next.qos().min(wanted.qos()); // [MQTT5-4.8.2-3]
@@ -244,6 +258,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             stopped = true;
             group.stop(this);
             returnWaiting();
+            confirmed(); // for messages that have left the group
             leaveIfIdle();
         }
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers SUBSCRIBE. When the {@link Subscriptions} have decided all filters of a packet, it reads the retained messages,
- * sends the SUBACK, and then sends the retained messages.
+ * sends the SUBACK, and then sends the retained messages. No message of a new subscription precedes its SUBACK: MQTT
+ * allows that, but mosquitto never does it, and many clients install their handler only then.
  *
  * <p>Several packets take these steps in parallel, and are answered in their order. If a packet is not finished in time,
  * the connection is closed: then the device tries again. Owns the unanswered packets, until {@link #close}. Event loop
@@ -143,11 +144,7 @@ final class SubscribeFlow {
             if (ReasonCode.isError(request.code) || subscription == null || subscription.delivery == null) {
                 continue;
             }
-            if (!request.wantsRetained()) {
-                if (request.isNew) {
-                    subscription.delivery.skipRetained();
-                }
-            } else if (added.add(subscription)) {
+            if (request.wantsRetained() && added.add(subscription)) {
                 prefetch.add(subscription.delivery, subscription.filter);
             }
         }
@@ -170,6 +167,11 @@ final class SubscribeFlow {
         events.subscribed(next);
         // after each SUBSCRIBE, even if the subscription existed [MQTT-3.8.4-3]
         Objects.requireNonNull(next.retained).send();
+        for (Request request : next.requests) {
+            if (request.subscription != null) {
+                request.subscription.confirmed();
+            }
+        }
         connection.execute(() -> answered(next)); // behind the task that sends them
     }
 

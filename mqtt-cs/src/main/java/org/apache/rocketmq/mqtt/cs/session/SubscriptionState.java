@@ -101,6 +101,18 @@ final class SubscriptionState {
         return isDelivering();
     }
 
+    /** The SUBACK is sent, so messages may follow. */
+    void confirmed() {
+        if (ended) {
+            return;
+        }
+        if (delivery != null) {
+            delivery.confirmed();
+        } else if (share != null) {
+            share.confirmed();
+        }
+    }
+
     /** What an unfinished subscription waits for, for the log. */
     String obstacle() {
         String step = isDelivering()

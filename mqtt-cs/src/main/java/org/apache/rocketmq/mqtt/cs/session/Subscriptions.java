@@ -247,6 +247,9 @@ final class Subscriptions {
         GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
         LocalGroup group = loop.node().groups().open(name, GroupOwnership.servicesOf(loop));
         SharedSubscription joining = delivery.share(group, subscription.wanted);
+        if (!subscription.waiting.isEmpty()) {
+            joining.awaitConfirmation();
+        }
         connection.call(
                 () -> group.join(joining, GroupName.orderOf(subscription.filter, order)),
                 joined -> {
@@ -279,7 +282,7 @@ final class Subscriptions {
                 QueueName queue = queues.queueOf(subscription.filter);
                 subscription.delivery = delivery.subscribe(queue, from, subscription.wanted.qos());
                 subscription.delivery.grant(subscription.wanted);
-                subscription.delivery.awaitPrefetch();
+                subscription.delivery.awaitConfirmation();
             } catch (RuntimeException e) { // plug-ins may throw anything
                 failed(subscription, e, () -> deliver(subscription, from));
                 return;

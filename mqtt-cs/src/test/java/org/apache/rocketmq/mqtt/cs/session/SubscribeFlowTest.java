@@ -27,6 +27,8 @@ import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SubscribeFlowTest {
 
@@ -100,6 +102,21 @@ final class SubscribeFlowTest {
         gateway.run();
         assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 a m");
         fakes.starts.open();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "$share/g/a"})
+    void sendsNoMessageOfANewSubscriptionBeforeItsSuback(String filter) {
+        fakes.routeAdds.shut();
+        client.send(subscribe(1, "slow", 0), subscribe(2, filter, 0));
+        fakes.routeAdds.carryOut(1);
+        gateway.run();
+        gateway.store("a", "m", 0);
+        assertThat(client.received()).isEmpty();
+        fakes.routeAdds.open();
+        gateway.run();
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "SUBACK 2 [0]", "PUBLISH q0 a m");
+        client.drop();
     }
 
     @Test
