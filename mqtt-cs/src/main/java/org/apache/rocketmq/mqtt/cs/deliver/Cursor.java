@@ -274,6 +274,11 @@ final class Cursor {
         return state == State.LOCATED && behind && slice == null;
     }
 
+    /** Like {@link #needsFetch}, but looks again: the window may have changed since the last {@link #peek}. */
+    boolean stillNeedsFetch() {
+        return needsFetch() && peek() == null && needsFetch();
+    }
+
     /** Whether the log position of the next message is known, although the message may have to be fetched. */
     boolean hasSeenNext() {
         return seenNext >= 0;

@@ -26,6 +26,7 @@ final class PositionHeap<T> {
         private long position = NONE;
         private int index = -1;
         private boolean isOutdated;
+        private boolean hasEnded;
 
         Entry(T queue) {
             this.queue = queue;
@@ -53,7 +54,7 @@ final class PositionHeap<T> {
     }
 
     void markOutdated(Entry<T> entry) {
-        if (!entry.isOutdated) {
+        if (!entry.isOutdated && !entry.hasEnded) {
             entry.isOutdated = true;
             outdated.add(entry);
         }
@@ -70,9 +71,10 @@ final class PositionHeap<T> {
         return entry;
     }
 
-    /** Forgets a queue that has ended. */
+    /** Forgets a queue that has ended. It cannot return: its position never advances, so all others would wait. */
     void remove(Entry<T> entry) {
         update(entry, NONE);
+        entry.hasEnded = true;
         if (entry.isOutdated) {
             entry.isOutdated = false;
             outdated.remove(entry);
@@ -80,7 +82,7 @@ final class PositionHeap<T> {
     }
 
     void update(Entry<T> entry, long position) {
-        if (position == entry.position) {
+        if (position == entry.position || entry.hasEnded) {
             return;
         }
         entry.position = position;

@@ -110,11 +110,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         merge.ready();
     }
 
-    /** An ended subscription must not return to the merge: its position never advances, so all others would wait. */
     void changed() {
-        if (!subscription.isClosed()) {
-            merge.changed(this);
-        }
+        merge.changed(this);
     }
 
     /** Whether the session has got or passed messages of this broker, or knows that there are some. */
@@ -173,7 +170,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Starts to fetch the next messages if the cursor is behind the window. Returns whether a request was made. */
     boolean fetch() {
-        if (cursor == null || !cursor.needsFetch() || peek() != null || !cursor.needsFetch()) { // peek may restart it
+        if (cursor == null || !cursor.stillNeedsFetch()) {
             return false;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
