@@ -70,7 +70,7 @@ final class UnwrittenChanges {
         byClaim.put(claim, new CompletableFuture<>());
     }
 
-    /** The session of a claim changes no more. Ignores claims without a stored session, like {@link #ended}. */
+    /** The session of a claim has stopped changing. Ignores claims without a stored session, like {@link #ended}. */
     void closed(Claim claim, List<SessionChange> unwritten) {
         CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
         if (last != null) {

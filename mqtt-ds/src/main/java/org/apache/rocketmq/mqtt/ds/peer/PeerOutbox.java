@@ -106,7 +106,7 @@ final class PeerOutbox {
         return link.whenAnswered();
     }
 
-    /** Whether the latest notices may not have reached the gateway, although nobody waits for them. */
+    /** Whether the latest notices may not have reached the gateway, although no publisher waits for them. */
     boolean hasDelays() {
         return hasDelays;
     }

@@ -84,7 +84,7 @@ final class MemoryLightQueues {
         }
     }
 
-    /** @return null if the pull waits for a message. Nobody else reads the queue, so that one pull waits at most */
+    /** @return null if the pull waits for a message. The queue has one reader, so at most one pull waits */
     synchronized @Nullable RemotingCommand pull(PullMessageRequestHeader request, Answer later) {
         if (request.getQueueOffset() >= end(request.getTopic()) && PullSysFlag.hasSuspendFlag(request.getSysFlag())) {
             held.put(request.getTopic(), new HeldPull(request, later));
