@@ -20,7 +20,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param notifyRetryTopic RocketMQ topic for notices to gateway nodes without a connection to this node
  * @param reservedTopics RocketMQ topics to which devices cannot publish
  * @param topicQueues number of consume queues of a created topic on each broker
- * @param feedTopics RocketMQ topics in which backend services address single clients; empty for all topics
+ * @param feedTopics RocketMQ topics that are read without subscriptions; empty for all topics
  * @param storeTimeout how long to retry a message before its publisher receives an error
  * @param pullHold how long a broker may hold a pull
  * @param windowMemory limit of the messages kept in memory for subscribers, in bytes

@@ -9,16 +9,23 @@ import static org.awaitility.Awaitility.await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -34,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data server with a real name server and broker. */
 final class DataServerTest {
@@ -252,13 +261,85 @@ final class DataServerTest {
     }
 
     @Test
+    void deliversABackendMessageOutsideItsParentTopicOnce() throws Exception {
+        String parent = fresh();
+        String other = fresh();
+        try (Subscriber device = Subscriber.to(parent + "/+", ROUTES, server);
+                Subscriber ofOther = Subscriber.to(other, ROUTES, server)) { // so both readers see the message
+            send(other, "first", parent + "/1", null);
+            send(other, "plain", null, null);
+            send(fresh(), "of a topic without subscribers", parent + "/1", null);
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            device.payloads().size() >= 2 && !ofOther.payloads().isEmpty());
+            publish(parent + "/1", "last");
+            await().atMost(TIMEOUT).until(() -> device.payloads().contains("last"));
+            assertThat(device.payloads()).containsExactlyInAnyOrder("first", "of a topic without subscribers", "last");
+            assertThat(ofOther.payloads()).containsExactly("plain");
+        }
+    }
+
+    /** @param whole whether the service sends the very message that it received, or copies its user properties */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void takesAMessageWithCopiedPropertiesForOneOfAService(boolean whole) throws Exception {
+        String parent = fresh();
+        String archive = fresh();
+        try (Subscriber original = Subscriber.to(parent + "/state", ROUTES, server);
+                Subscriber answers = Subscriber.to(parent + "/answer", ROUTES, server);
+                Subscriber archived = Subscriber.to(archive, ROUTES, server)) {
+            publish(parent + "/state", "of the device");
+            MessageExt received = consumeOne(parent);
+            service.send(copyOf(received, whole, archive, "record"));
+            MessageExt answer = copyOf(received, whole, parent, "answer");
+            answer.putUserProperty("originMqttTopic", parent + "/answer");
+            service.send(answer);
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(answers.payloads()).containsExactly("answer");
+                assertThat(archived.payloads()).containsExactly("record");
+            });
+            publish(parent + "/state", "last");
+            await().atMost(TIMEOUT).until(() -> original.payloads().contains("last"));
+            assertThat(original.stored())
+                    .filteredOn(StoredMessage::isDeliverable)
+                    .extracting(stored -> stored.message().payload().utf8())
+                    .containsExactly("of the device", "last");
+        }
+    }
+
+    private static MessageExt consumeOne(String topic) throws Exception {
+        DefaultLitePullConsumer consumer = new DefaultLitePullConsumer("group-" + topic);
+        consumer.setNamesrvAddr(service.getNamesrvAddr());
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.start();
+        try {
+            consumer.assign(consumer.fetchMessageQueues(topic));
+            return consumer.poll(TIMEOUT.toMillis()).get(0);
+        } finally {
+            SdkClients.inBackground(consumer::shutdown);
+        }
+    }
+
+    private static MessageExt copyOf(MessageExt received, boolean whole, String topic, String body) {
+        Map<String, String> properties = new HashMap<>(received.getProperties());
+        if (!whole) {
+            properties.keySet().removeAll(MessageConst.STRING_HASH_SET);
+        }
+        MessageExt copy = new MessageExt();
+        copy.setTopic(topic);
+        copy.setBody(body.getBytes(StandardCharsets.UTF_8));
+        MessageAccessor.setProperties(copy, properties);
+        return copy;
+    }
+
+    @Test
     void skipsABackendMessageWithAnInvalidTopic() throws Exception {
         String topic = fresh();
         try (Subscriber exact = Subscriber.to(topic, ROUTES, server)) {
             send(topic, "poison", "a/#/b", null);
             send(topic, "next", null, null);
             await().atMost(20, SECONDS).until(() -> exact.payloads().contains("next"));
-            assertThat(METERS.count("mqtt_discard", "reason", "feed_no_topic")).isPositive();
+            await().atMost(20, SECONDS).until(() -> METERS.discarded("feed_no_topic") > 0);
         }
     }
 

@@ -34,7 +34,8 @@ final class RocketMqKeys {
     static final Key<Integer> TOPIC_QUEUES = TOPICS.key("topicQueues", "4", Syntax.number(1, 1024))
             .describe("Queues on each broker for a topic that the gateway creates.");
     static final Key<Set<String>> FEED_TOPICS = TOPICS.key("feedTopics", "", Syntax.topics())
-            .describe("RocketMQ topics in which backend services can send messages to a single client; empty: all.");
+            .describe(
+                    "RocketMQ topics from which backend services reach single clients and any MQTT topic; empty: all.");
     static final Key<String> DISPATCH_TOPIC = TOPICS.key("dispatchTopic", "MQTT_DISPATCH", Syntax.topic())
             .describe("Internal topic for messages that are read only from light queues.");
     static final Key<String> NOTIFY_RETRY_TOPIC = TOPICS.key(

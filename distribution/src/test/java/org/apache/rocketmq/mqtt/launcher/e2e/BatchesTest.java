@@ -35,7 +35,15 @@ final class BatchesTest {
 
     /** Those that differ between all messages, and those that only RocketMQ's clients use. */
     private static final List<String> NOT_COMPARED = List.of(
-            "UNIQ_KEY", "WAIT", "clientId", "originMqttTopic", "MIN_OFFSET", "MAX_OFFSET", "CONSUME_START_TIME");
+            "UNIQ_KEY",
+            "mqttKey",
+            "mqttDigest",
+            "WAIT",
+            "clientId",
+            "originMqttTopic",
+            "MIN_OFFSET",
+            "MAX_OFFSET",
+            "CONSUME_START_TIME");
 
     @Test
     void aServiceReceivesManyMessagesInOrderAndLikeASingleOne_MQTT_4_6_0_5(GatewayUnderTest gateway) throws Exception {

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the messages of backend services, which use the ordinary RocketMQ SDK, to MQTT clients. A topic is read
+ * Delivers the messages of backend services, which use an ordinary RocketMQ SDK, to MQTT clients. A parent topic is read
  * while a subscription may match its messages; the topics named in the settings, or all topics, are always read for
- * messages to single clients. One node at a time reads each shard of the topics.
+ * {@link DirectMessageHandler}. One node at a time reads each shard of the topics.
  *
  * <p>The scheduler's thread owns the state of this package, and the methods of this class hand over to it. Messages are
  * read and handled on the threads of the RocketMQ client.
@@ -70,6 +70,14 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         this.parents = parents;
         Executor owner = task -> scheduler.after(0, task);
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
+        ServiceTopics serviceTopics =
+                new ServiceTopics(parents, topic -> directTopics.isEmpty() || directTopics.contains(topic));
+        RoutedMessageHandler routed = new RoutedMessageHandler(
+                serviceTopics,
+                queues,
+                dispatcher,
+                meters.discard("feed_no_topic"),
+                meters.discard("feed_invalid_property"));
         this.context = new BackendContext(
                 cluster,
                 topics,
@@ -79,10 +87,14 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 new SubscribedTopics(cluster, starts, owner),
                 starts,
                 parents::isOpen,
-                topic -> directTopics.isEmpty() || directTopics.contains(topic),
-                new RoutedMessageHandler(
-                        queues, dispatcher, meters.discard("feed_no_topic"), meters.discard("feed_invalid_property")),
-                new DirectMessageHandler(queues, dispatcher, new RetainedMessageWriter(retained, scheduler, meters)),
+                serviceTopics.isFeedTopic(),
+                routed,
+                new DirectMessageHandler(
+                        serviceTopics,
+                        queues,
+                        dispatcher,
+                        new RetainedMessageWriter(retained, scheduler, meters),
+                        routed),
                 new BackendContext.PullTerms(
                         pullHold.toMillis(),
                         meters.counter("mqtt_pulls", "kind", "feed"),

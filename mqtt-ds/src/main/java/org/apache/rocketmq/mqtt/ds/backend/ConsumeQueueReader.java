@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -167,15 +171,32 @@ final class ConsumeQueueReader {
             done.complete(null);
             return CompletableFuture.completedStage(null);
         }
-        long again = againUntil;
-        List<CompletableFuture<Void>> handled = InnerBatches.unwrap(messages).stream()
-                .filter(message -> !MessageCodec.isFromGateway(message)) // some brokers cannot filter them
-                .map(message -> handle(message, message.getQueueOffset() < again))
-                .toList();
-        againUntil = Math.max(again, next); // if one fails, all are pulled again
+        List<CompletableFuture<Void>> handled = handleAll(InnerBatches.unwrap(messages), againUntil);
+        againUntil = Math.max(againUntil, next); // if one fails, all are pulled again
         ownMessagesInARow = handled.isEmpty() ? ownMessagesInARow + messages.size() : 0;
         letsGather = ownMessagesInARow >= OWN_MESSAGES_BEFORE_PAUSES && next >= response.max();
         return Stages.all(handled).thenRun(() -> moveTo(next)).whenComplete((all, fault) -> done.complete(null));
+    }
+
+    /** Handles the messages at the same time, but those of a FIFO message group one after another. */
+    private List<CompletableFuture<Void>> handleAll(List<MessageExt> messages, long againBefore) {
+        List<CompletableFuture<Void>> handled = new ArrayList<>();
+        Map<String, CompletableFuture<Void>> lastOfGroup = new HashMap<>();
+        for (MessageExt message : messages) {
+            if (MessageCodec.isFromGateway(message)) {
+                continue; // some brokers cannot filter them
+            }
+            boolean again = message.getQueueOffset() < againBefore;
+            String group = message.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
+            CompletableFuture<Void> earlier = group == null ? null : lastOfGroup.get(group);
+            CompletableFuture<Void> done =
+                    earlier == null ? handle(message, again) : earlier.thenCompose(unused -> handle(message, again));
+            if (group != null) {
+                lastOfGroup.put(group, done);
+            }
+            handled.add(done);
+        }
+        return handled;
     }
 
     private CompletableFuture<Void> handle(MessageExt message, boolean again) {

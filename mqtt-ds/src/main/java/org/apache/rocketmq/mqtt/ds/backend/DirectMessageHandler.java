@@ -11,12 +11,21 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers messages that address a single client, and stores those to be retained. Needs no subscription. */
-record DirectMessageHandler(QueueDirectory queues, LightQueueDispatcher dispatcher, RetainedMessageWriter retained)
+/**
+ * Handles what must be found without a subscription to its RocketMQ topic: messages that address a single client, those
+ * to be retained, and those outside their parent topic.
+ */
+record DirectMessageHandler(
+        ServiceTopics topics,
+        QueueDirectory queues,
+        LightQueueDispatcher dispatcher,
+        RetainedMessageWriter retained,
+        RoutedMessageHandler subscribers)
         implements BackendMessageHandler {
 
     static final String NAME = "peers";
@@ -28,15 +37,19 @@ record DirectMessageHandler(QueueDirectory queues, LightQueueDispatcher dispatch
 
     @Override
     public PullFilter filter() {
-        return PullFilter.sql(MessageProperties.GATEWAY + " IS NULL AND (" + MessageProperties.TOPIC
+        return PullFilter.sql(GatewayMark.SQL_IS_ABSENT + " AND (" + MessageProperties.TOPIC
                 + " IS NOT NULL OR " + MessageProperties.DISPATCH_LIST + " IS NOT NULL OR "
                 + MessageProperties.RETAIN + " = 'true' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL)");
     }
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
-        return retained.store(stored, assignment)
+        topics.parents().removeCopiedProperties(stored);
+        CompletionStage<Void> done = retained.store(stored, assignment)
                 .thenCombine(deliver(stored, broker, again, assignment), (kept, delivered) -> null);
+        return topics.isOutsideItsParent(stored)
+                ? done.thenCombine(subscribers.route(stored, broker, again, assignment), (first, routed) -> null)
+                : done;
     }
 
     private CompletionStage<Void> deliver(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {

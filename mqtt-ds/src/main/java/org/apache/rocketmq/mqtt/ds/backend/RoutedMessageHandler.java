@@ -12,13 +12,14 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
-import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Delivers messages to the subscribers with matching filters. Counts topics and properties that are not valid. */
 record RoutedMessageHandler(
+        ServiceTopics topics,
         QueueDirectory queues,
         LightQueueDispatcher dispatcher,
         Meters.Counter noTopic,
@@ -36,11 +37,18 @@ record RoutedMessageHandler(
 
     @Override
     public PullFilter filter() {
-        return PullFilter.sql(MessageProperties.GATEWAY + " IS NULL");
+        return PullFilter.sql(GatewayMark.SQL_IS_ABSENT);
     }
 
     @Override
     public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+        topics.parents().removeCopiedProperties(stored);
+        return topics.isOutsideItsParent(stored)
+                ? CompletableFuture.completedStage(null) // DirectMessageHandler routes it
+                : route(stored, broker, again, assignment);
+    }
+
+    CompletionStage<Void> route(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
         Message message = MessageCodec.decode(stored);
         TopicName topic = MessageCodec.topicOf(stored);
         if (message == null || topic == null) {

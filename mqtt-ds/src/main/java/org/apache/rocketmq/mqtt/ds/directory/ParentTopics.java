@@ -2,12 +2,17 @@
 package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.util.Set;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.topic.TopicValidator;
+import org.apache.rocketmq.mqtt.ds.format.CopiedProperties;
 
 /** Maps the first level of an MQTT topic to a RocketMQ topic. Devices cannot publish to the reserved topics. */
 public record ParentTopics(String defaultTopic, Set<String> reserved) {
 
     private static final int MAX_LENGTH = 127;
+
+    /** Proxies of RocketMQ 5 tell each other about their consumers here. Brokers take it for an ordinary topic. */
+    private static final String OF_PROXIES = "DefaultHeartBeatSyncerTopic";
 
     public ParentTopics {
         reserved = Set.copyOf(reserved);
@@ -16,6 +21,16 @@ public record ParentTopics(String defaultTopic, Set<String> reserved) {
     /** The first level itself, or the default topic if the level is not allowed as a name. */
     public String of(String firstLevel) {
         return isOpen(firstLevel) ? firstLevel : defaultTopic;
+    }
+
+    /** Whether a topic is one in which messages of a first level are expected. Its own topic may be missing. */
+    public boolean mayStore(String topic, String firstLevel) {
+        return topic.equals(defaultTopic) || topic.equals(of(firstLevel));
+    }
+
+    /** See {@link CopiedProperties#remove}. */
+    public void removeCopiedProperties(MessageExt stored) {
+        CopiedProperties.remove(stored, topic -> mayStore(stored.getTopic(), topic.firstLevel()));
     }
 
     /** Whether a topic can have messages for devices: not if it belongs to RocketMQ or to the gateway. */
@@ -31,6 +46,6 @@ public record ParentTopics(String defaultTopic, Set<String> reserved) {
                 return false; // RocketMQ also allows % and |, for its retry topics and namespaces
             }
         }
-        return !TopicValidator.isSystemTopic(topic) && !topic.startsWith("RMQ_SYS_");
+        return !TopicValidator.isSystemTopic(topic) && !topic.startsWith("RMQ_SYS_") && !topic.equals(OF_PROXIES);
     }
 }

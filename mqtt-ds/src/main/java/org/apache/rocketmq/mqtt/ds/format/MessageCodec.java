@@ -42,7 +42,7 @@ public final class MessageCodec {
         /** Replaces the unique key by a hash of the given key: 128 bits in hex, as long as RocketMQ's own keys. */
         public String assignKey(String key) {
             String unique = uniqueKeyOf(key);
-            properties.put(MessageProperties.UNIQUE_KEY, unique);
+            GatewayMark.put(properties, unique);
             return unique;
         }
 
@@ -53,7 +53,7 @@ public final class MessageCodec {
         /** The same content as a new RocketMQ message with its own unique key. */
         public Encoded copy() {
             Map<String, String> copied = new LinkedHashMap<>(properties);
-            copied.put(MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID());
+            GatewayMark.put(copied, MessageClientIDSetter.createUniqID());
             copied.remove(MessageProperties.DISPATCH_LIST);
             return new Encoded(copied, body);
         }
@@ -61,7 +61,7 @@ public final class MessageCodec {
 
     public static Encoded encode(Message message) {
         Map<String, String> properties = new LinkedHashMap<>();
-        properties.put(MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID());
+        GatewayMark.put(properties, MessageClientIDSetter.createUniqID());
         properties.put("WAIT", "true");
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);
@@ -73,7 +73,6 @@ public final class MessageCodec {
         properties.put(MessageProperties.RETAIN, Boolean.toString(message.retain()));
         properties.put(
                 MessageProperties.EMPTY, Boolean.toString(message.payload().isEmpty()));
-        properties.put(MessageProperties.GATEWAY, "1");
         if (message.revision() > 0) {
             properties.put(MessageProperties.REVISION, Long.toString(message.revision()));
         }
@@ -91,7 +90,12 @@ public final class MessageCodec {
             properties.put(MessageProperties.PROPERTIES_IN_BODY, Integer.toString(others.length));
             body = join(others, body);
         }
-        return new Encoded(properties, Payload.of(isTopicInBody ? join(topic, body) : body));
+        body = isTopicInBody ? join(topic, body) : body;
+        boolean isJustPayload = body.length == message.payload().size();
+        properties.put(
+                MessageProperties.DIGEST,
+                CopiedProperties.digest(topic, message.retain(), isJustPayload ? null : body));
+        return new Encoded(properties, Payload.of(body));
     }
 
     private static byte[] join(byte[] first, byte[] second) {
@@ -158,12 +162,12 @@ public final class MessageCodec {
         return TopicName.fault(topic) == null ? new TopicName(topic) : null;
     }
 
-    private static byte[] bodyOf(MessageExt stored) {
+    static byte[] bodyOf(MessageExt stored) {
         return stored.getBody() == null ? new byte[0] : stored.getBody();
     }
 
     /** @return 0 if the topic is not in the body, -1 if the stored length is invalid */
-    private static int lengthOfTopicInBody(MessageExt stored) {
+    static int lengthOfTopicInBody(MessageExt stored) {
         String length = stored.getUserProperty(MessageProperties.TOPIC_IN_BODY);
         int number = length == null ? 0 : (int) numberIn(length, bodyOf(stored).length);
         return length != null && number == 0 ? -1 : number;
@@ -194,7 +198,12 @@ public final class MessageCodec {
     }
 
     public static boolean isFromGateway(MessageExt stored) {
-        return stored.getUserProperty(MessageProperties.GATEWAY) != null;
+        return GatewayMark.isOn(stored);
+    }
+
+    /** Whether the message is in light queues only because RocketMQ or a service copied the properties of another. */
+    public static boolean isCopy(MessageExt stored) {
+        return CopyTopics.contain(stored.getTopic()) || GatewayMark.isCopied(stored);
     }
 
     public static boolean hasTopicProperty(MessageExt stored) {

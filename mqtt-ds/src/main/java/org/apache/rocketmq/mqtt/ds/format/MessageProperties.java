@@ -27,6 +27,12 @@ public final class MessageProperties {
     /** Marks messages that a gateway wrote: the readers of backend messages skip them. */
     public static final String GATEWAY = "mqttGateway";
 
+    /** The unique key of the message for which {@link #GATEWAY} was set: see {@link GatewayMark}. */
+    static final String MARKED_KEY = "mqttKey";
+
+    /** Shows which values a service has changed in a copy: see {@link CopiedProperties}. */
+    static final String DIGEST = "mqttDigest";
+
     /** Length of the MQTT topic at the start of the body, in bytes; set if the topic is too long for a property. */
     public static final String TOPIC_IN_BODY = "mqttTopicInBody";
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class Mqtt5PropertyWriter {
 
     /**
-     * UTF-8 bytes of all properties, without the names of light queues and their offsets (up to 20,100 bytes) and what
-     * brokers add. RocketMQ allows 32,767 bytes.
+     * UTF-8 bytes of all properties, without the names of light queues and their offsets (up to 20,100 bytes), the digest
+     * and what brokers add. RocketMQ allows 32,767 bytes.
      */
     private static final int MOST_BYTES = 11_500;
 

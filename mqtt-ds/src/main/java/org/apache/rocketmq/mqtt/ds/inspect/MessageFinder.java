@@ -112,7 +112,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
                 original.message(), original.broker(), position + number, original.storedAtMillis(), queues, true);
     }
 
-    private static Optional<Found> found(MessageExt stored, Broker broker, long position) {
+    private Optional<Found> found(MessageExt stored, Broker broker, long position) {
+        parents.removeCopiedProperties(stored);
         Message message = MessageCodec.decode(stored);
         if (message == null) {
             return Optional.empty();

@@ -268,7 +268,7 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     }
 
     private static Stream<Entry> entryOf(QueueAddress queue, @Nullable MessageExt stored, long position) {
-        Message message = stored == null ? null : MessageCodec.decode(stored);
+        Message message = stored == null || MessageCodec.isCopy(stored) ? null : MessageCodec.decode(stored);
         return stored == null || message == null
                 ? Stream.empty()
                 : Stream.of(new Entry(

@@ -78,6 +78,7 @@ record RetainedSearch(Cluster cluster, ParentTopics parents) {
         }
         return cluster.calls().pull(queue, RETAINED, from, MAX_PER_PULL, 0).thenCompose(pulled -> {
             for (MessageExt stored : pulled.messages()) {
+                parents.removeCopiedProperties(stored);
                 Message message = MessageCodec.decode(stored);
                 if (message != null
                         && message.retain()

@@ -200,7 +200,7 @@ record QueueReader(
 
     /** Entries that are no MQTT message keep their offset, so that cursors move past them. */
     private StoredMessage decode(MessageExt stored, long offset, long position) {
-        boolean isCopy = CopyTopics.contain(stored.getTopic());
+        boolean isCopy = MessageCodec.isCopy(stored);
         if (isCopy || OffsetFillers.isFiller(stored)) {
             meters.copiesSkipped.add(isCopy ? 1 : 0);
             return StoredMessage.undeliverable(offset, position, stored.getStoreTimestamp());

@@ -41,6 +41,14 @@ final class FakeConsumeQueue implements ConsumeQueue {
         store(message);
     }
 
+    /** Stores a FIFO message. The held pull goes on. */
+    void add(String id, String group) {
+        MessageExt message = new MessageExt();
+        message.setMsgId(id);
+        MessageAccessor.putProperty(message, "__SHARDINGKEY", group);
+        add(message);
+    }
+
     void storeOfDevice() {
         MessageExt message = new MessageExt();
         MessageAccessor.putProperty(message, MessageProperties.GATEWAY, "1");
@@ -48,11 +56,15 @@ final class FakeConsumeQueue implements ConsumeQueue {
     }
 
     private void store(MessageExt message) {
+        add(message);
+        wake();
+    }
+
+    private void add(MessageExt message) {
         message.setQueueOffset(messages.size());
         message.setCommitLogOffset(commitLogEnd);
         commitLogEnd += MESSAGE_BYTES;
         messages.add(message);
-        wake();
     }
 
     /** Loses the last messages and the end of the commit log. */

@@ -24,8 +24,9 @@ final class ParentTopicsTest {
 
     @Test
     void protectsTopicsOfRocketMqAndOfTheGateway() {
-        for (String first :
-                new String[] {"TBW102", "rmq_sys_x", "SCHEDULE_TOPIC_XXXX", "%RETRY%group", "MQTT_DISPATCH"}) {
+        for (String first : new String[] {
+            "TBW102", "rmq_sys_x", "SCHEDULE_TOPIC_XXXX", "%RETRY%group", "DefaultHeartBeatSyncerTopic", "MQTT_DISPATCH"
+        }) {
             assertThat(parents.of(first)).as(first).isEqualTo("MQTT_DEFAULT");
             assertThat(parents.isOpen(first)).as(first).isFalse();
         }

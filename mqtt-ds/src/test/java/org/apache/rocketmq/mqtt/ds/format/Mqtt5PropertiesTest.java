@@ -132,10 +132,12 @@ final class Mqtt5PropertiesTest {
         names.addAll(constantsOf(MessageProperties.class));
         names.remove(MessageProperties.DEVICE_TAG); // a value, which is no name
         Map<String, String> plain = encode("a", PublishProperties.NONE).properties();
+        List<String> differing =
+                List.of(MessageProperties.UNIQUE_KEY, MessageProperties.MARKED_KEY, MessageProperties.USER_PROPERTIES);
         for (String name : names) {
             Map<String, String> forged = encode("a", withUserProperties(new UserProperty(name, "forged")))
                     .properties();
-            if (!name.equals(MessageProperties.UNIQUE_KEY) && !name.equals(MessageProperties.USER_PROPERTIES)) {
+            if (!differing.contains(name)) {
                 assertThat(forged.get(name)).as(name).isEqualTo(plain.get(name));
             }
             assertThat(forged.get(name)).as(name).isNotEqualTo("forged");

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.format;
+
+import java.util.Map;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageExt;
+
+/**
+ * Tells the messages that gateways wrote from those of backend services, which may copy all properties of a device's
+ * message, the mark included. See ADR 004.
+ *
+ * <p>The mark names the unique key of its message. A service's new message has another key. A message that a service
+ * received and sends again keeps its key, but has properties that RocketMQ's consumers add. A mark without a key is
+ * always taken as true.
+ */
+public final class GatewayMark {
+
+    /** Selects at the broker the messages for which {@link #isOn} is false. */
+    public static final String SQL_IS_ABSENT = "(" + MessageProperties.GATEWAY + " IS NULL OR ("
+            + MessageProperties.MARKED_KEY + " IS NOT NULL AND ("
+            + MessageProperties.MARKED_KEY + " <> " + MessageProperties.UNIQUE_KEY + " OR "
+            + MessageConst.PROPERTY_MAX_OFFSET + " IS NOT NULL OR "
+            + MessageConst.PROPERTY_CONSUME_START_TIMESTAMP + " IS NOT NULL)))";
+
+    private GatewayMark() {}
+
+    /** Gives a gateway's message its unique key, and the mark that names it. */
+    static void put(Map<String, String> properties, String uniqueKey) {
+        properties.put(MessageProperties.UNIQUE_KEY, uniqueKey);
+        properties.put(MessageProperties.GATEWAY, "1");
+        properties.put(MessageProperties.MARKED_KEY, uniqueKey);
+    }
+
+    /** Whether a gateway wrote this very message. */
+    static boolean isOn(MessageExt stored) {
+        return stored.getProperty(MessageProperties.GATEWAY) != null && !isCopied(stored);
+    }
+
+    /** Whether a service has copied the properties of a gateway's message into this one. */
+    public static boolean isCopied(MessageExt stored) {
+        String marked = stored.getProperty(MessageProperties.MARKED_KEY);
+        return marked != null
+                && (!marked.equals(stored.getProperty(MessageProperties.UNIQUE_KEY))
+                        || stored.getProperty(MessageConst.PROPERTY_MAX_OFFSET) != null
+                        || stored.getProperty(MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null);
+    }
+}
