@@ -230,7 +230,11 @@ KILLED=''
 stop_role() {
     if running "$1"; then
         pid=$PID
-        kill "$pid" 2>/dev/null
+        case $1 in
+            # It has nothing to save. After SIGTERM it would write its archive with the lowest priority, and delay a restart.
+            *-trial) kill -9 "$pid" 2>/dev/null ;;
+            *) kill "$pid" 2>/dev/null ;;
+        esac
         deadline=$(($(now) + ${MQTT_STOP_TIMEOUT:-60}))
         while running "$1"; do
             if [ "$(now)" -ge "$deadline" ]; then

@@ -185,6 +185,25 @@ final class ScriptTest {
     }
 
     @Test
+    void stopDoesNotWaitForATrialRun() throws Exception {
+        // Ignores SIGTERM, and has the arguments by which the script knows its processes.
+        String command = "trap '' TERM; exec sh -c 'echo; read -r line' -Dmqtt.role=gateway-trial"
+                + " \"-Dmqtt.home=$(pwd -P)\" -Dmqtt.logs=none";
+        Process trial =
+                new ProcessBuilder("sh", "-c", command).directory(home.toFile()).start();
+        try {
+            assertThat(trial.getInputStream().read()).isEqualTo('\n');
+            Files.writeString(
+                    Files.createDirectory(home.resolve("run")).resolve("gateway-trial.pid"), trial.pid() + "\n");
+
+            assertThat(installed.mqtt("stop"))
+                    .isEqualTo(new Outcome(0, "not running\nthe trial run (pid " + trial.pid() + ") is stopped\n"));
+        } finally {
+            trial.destroyForcibly();
+        }
+    }
+
+    @Test
     void passwdChangesThePasswordFile() throws Exception {
         assertThat(passwd("one\n", "--stdin", "alice").output()).endsWith("/conf/users: alice added\n");
         assertThat(passwd("two\n", "--stdin", "alice").output()).endsWith(": alice has a new password\n");
