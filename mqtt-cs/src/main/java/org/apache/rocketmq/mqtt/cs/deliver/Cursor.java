@@ -162,7 +162,7 @@ final class Cursor {
             if (next == null) {
                 pass(entry.commitLogOffset(), false);
             } else if (sentAhead.contains(next.commitLogOffset())) {
-                advance(next);
+                passInQueue(next);
                 listener.onMoved();
             } else {
                 seenNext = next.commitLogOffset();
@@ -183,9 +183,13 @@ final class Cursor {
         if (isEarly) {
             sentAhead.add(message.commitLogOffset());
         } else {
-            startPosition = 0;
-            pass(message.commitLogOffset(), hasFurtherParts);
+            passInQueue(message);
         }
+    }
+
+    private void passInQueue(StoredMessage message) {
+        startPosition = 0;
+        pass(message.commitLogOffset(), hasFurtherParts);
     }
 
     private void pass(long position, boolean staysInEntry) {

@@ -51,9 +51,13 @@ final class SentAhead {
     }
 
     boolean contains(long position) {
-        return first < end
-                && position <= positions[end - 1]
-                && (position == positions[first] || Arrays.binarySearch(positions, first, end, position) >= 0);
+        if (first == end || position > positions[end - 1]) {
+            return false;
+        }
+        // Nearly always the message that was just sent, or the one that the cursor meets next.
+        return position == positions[end - 1]
+                || position == positions[first]
+                || Arrays.binarySearch(positions, first, end, position) >= 0;
     }
 
     /** The cursor has reached a log position. */
