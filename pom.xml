@@ -38,7 +38,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
-    <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the last has two. -->
+    <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the last has more. -->
     <tests.at.once>1</tests.at.once>
     <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
     <jdk.test.flags/>
@@ -631,10 +631,10 @@
               <configurationParameters>junit.jupiter.extensions.autodetection.enabled=true</configurationParameters>
             </properties>
             <!--
-              Tests are too short for the optimizing compiler and for G1. The processes that the scripts start use both.
+              Tests are too short for the optimizing compiler, for G1 and for the verification of classes. The packaged gateway uses all three.
               The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
             -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags}</argLine>
           </configuration>
         </plugin>
 

@@ -15,7 +15,8 @@
 
   <properties>
     <version.file>${project.build.outputDirectory}/org/apache/rocketmq/mqtt/launcher/version.properties</version.file>
-    <tests.at.once>2</tests.at.once>
+    <!-- More than two cores have, because these tests wait for servers a third of their time. -->
+    <tests.at.once>3</tests.at.once>
   </properties>
 
   <dependencies>

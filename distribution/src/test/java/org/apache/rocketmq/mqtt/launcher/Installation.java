@@ -31,7 +31,8 @@ record Installation(Path folder, Path home) {
     static final String MEMBER = "member";
 
     /** For a fast start of a process that ends soon. With {@code -Xshare}, the scripts write no archive of classes. */
-    private static final String JAVA_OPTIONS = "-Xmx256m -XX:TieredStopAtLevel=1 -Xshare:auto";
+    private static final String JAVA_OPTIONS =
+            "-Xmx256m -Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
     /** @param temporary an empty folder */
     static Installation in(Path temporary) throws IOException, InterruptedException {
