@@ -5,20 +5,24 @@
 
 usage() {
     cat <<'END'
-usage: mqtt-bench/faults.sh [--keep] [--seed N] [--minutes N] [--gateways N] [--faults kill,pause,cut,slow,stop] [--gap SECONDS] [...]
+usage: mqtt-bench/faults.sh [--keep] [--seed N] [--minutes N] [--gateways N] [--faults LIST] [--gap SECONDS] [...]
        mqtt-bench/faults.sh [--keep] stress [--deaf N] [--flood N] [--seconds N] [...]
        mqtt-bench/faults.sh [--keep] cross [--rounds N] [--rate N] [--pairs N] [...]
 
 Starts gateways, three metadata members, brokers and a name server in a temporary folder. Each process has its own address of
 127.0.0.0/8, which needs Linux. Proxies between the processes cut and slow their links. The faults depend only on the seed.
+RocketMQ opens its ports for replication on all addresses of the host; docs/benchmarks.md shows how to hide them.
 
   --keep    keep the folder with data, logs and history.jsonl. It is always kept after a failure
+  --faults  all, none, or some of kill,pause,cut,slow (the default), stop,failover,read-only,full-disk,starve,empty-disk
+  --rocketmq FOLDER       lib/ of a release of RocketMQ 5; failover needs it
+  --upgrade-from FOLDER   begin on this earlier distribution, and upgrade one process after another
   stress    subscribers that never read and a flood of messages, without faults
   cross     compare latencies between and within gateways, without faults
   others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help")
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
-needs: a JDK (17 or later) and Maven 3.8.7 or later
+needs: a JDK (17 or later) and Maven 3.8.7 or later; for full-disk, user namespaces, unshare and nsenter
 exit code: 0 if no message was lost and no promise of MQTT was broken
 END
 }

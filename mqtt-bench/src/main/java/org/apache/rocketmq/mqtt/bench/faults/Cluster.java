@@ -6,7 +6,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,56 +14,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Link;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
+import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
 import org.apache.rocketmq.mqtt.bench.load.MetricsPage;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
-import org.apache.rocketmq.remoting.exception.RemotingException;
-import org.apache.rocketmq.remoting.netty.NettyClientConfig;
-import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
 
 /** All processes of one run and the proxies between them. Safe for any thread; the processes end with it. */
 public final class Cluster implements AutoCloseable {
-    private static final int REQUEST_MILLIS = 2_000;
-
     private final Layout layout;
+    private final Commands commands;
+    private final RocketMqAdmin rocketmq;
     private final Map<Link, Proxy> proxies = new LinkedHashMap<>();
     private final Map<Node, ClusterProcess> processes = new LinkedHashMap<>();
-    private final NettyRemotingClient remoting = new NettyRemotingClient(new NettyClientConfig());
+    private final Map<Node, SmallDisk> disks = new LinkedHashMap<>();
+    private final Map<Node, Stage> stages = new ConcurrentHashMap<>();
     private final Thread shutdownHook = new Thread(() -> processes.values().forEach(ClusterProcess::end));
 
-    private Cluster(Layout layout) {
-        this.layout = layout;
+    private Cluster(Commands commands) {
+        this.layout = commands.layout();
+        this.commands = commands;
+        this.rocketmq = new RocketMqAdmin(layout);
     }
 
-    /**
-     * Starts all processes, and returns when clients can connect.
-     *
-     * @param slaves whether the first broker has a slave
-     * @param proxied whether links can be cut and slowed
-     */
-    public static Cluster start(Options options, int gateways, int brokers, boolean slaves, boolean proxied)
-            throws IOException, UsageException {
-        Path distribution = options.folder("distribution");
+    /** Starts all processes, without slaves and proxies, and returns when clients can connect. */
+    public static Cluster start(Options options, int gateways, int brokers) throws IOException, UsageException {
+        return start(options, Setup.plain(gateways, brokers));
+    }
+
+    static Cluster start(Options options, Setup setup) throws IOException, UsageException {
+        Programs programs =
+                new Programs(options.folder("distribution"), setup.former(), options.givenFolder("rocketmq"));
         Path work = options.folder("work");
         int block = 20 + (int) (ProcessHandle.current().pid() % 200);
-        List<Integer> ports = FreePorts.find(Port.values().length + brokers + 1);
-        Layout layout = new Layout(block, gateways, brokers, slaves, proxied, ports);
+        List<Integer> ports = FreePorts.find(Port.values().length + setup.brokers() + 2);
+        Layout layout =
+                new Layout(block, setup.gateways(), setup.brokers(), setup.replication(), setup.proxied(), ports);
         try {
             new ServerSocket(0, 1, InetAddress.getByName(layout.address(Layout.NAMES))).close();
         } catch (IOException e) {
             throw new IOException("this needs all of 127.0.0.0/8 as loopback, as on Linux: " + e.getMessage(), e);
         }
-        Cluster cluster = new Cluster(layout);
+        Cluster cluster =
+                new Cluster(new Commands(layout, programs, work, Boolean.parseBoolean(options.get("from-memory"))));
         try {
-            cluster.open(new Commands(layout, distribution, work, Boolean.parseBoolean(options.get("from-memory"))));
+            cluster.open(setup.diskBytes());
             return cluster;
         } catch (IOException | RuntimeException e) {
             cluster.close();
@@ -72,9 +72,8 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    private void open(Commands commands) throws IOException {
+    private void open(long diskBytes) throws IOException {
         Runtime.getRuntime().addShutdownHook(shutdownHook);
-        remoting.start();
         for (Link link : layout.links()) {
             InetSocketAddress entrance = layout.entrance(link);
             ServerSocket listener = new ServerSocket(entrance.getPort(), 0, entrance.getAddress());
@@ -82,7 +81,12 @@ public final class Cluster implements AutoCloseable {
         }
         for (Node node : layout.nodes()) {
             Path home = commands.home(node);
-            processes.put(node, new ClusterProcess(home, commands.prepare(node), () -> isReady(node, home)));
+            ProcessBuilder builder = commands.prepare(node, stage(node));
+            if (diskBytes > 0 && (node.role() == Role.BROKER || node.role() == Role.SLAVE)) {
+                disks.put(node, SmallDisk.mount(commands.disk(node), diskBytes));
+                builder.command().addAll(0, disk(node).enter());
+            }
+            processes.put(node, new ClusterProcess(home, builder, () -> isReady(node, home)));
         }
         List<List<Role>> steps =
                 List.of(List.of(Role.NAMES), List.of(Role.BROKER, Role.SLAVE, Role.META), List.of(Role.GATEWAY));
@@ -99,30 +103,37 @@ public final class Cluster implements AutoCloseable {
     }
 
     private boolean isReady(Node node, Path home) {
-        return switch (node.role()) {
-            case GATEWAY, META -> Files.exists(home.resolve("ready"));
-            case NAMES -> brokers().isPresent();
-            case BROKER, SLAVE ->
-                brokers()
-                        .map(list -> list.contains(layout.name(node, Port.SERVICE)))
-                        .orElseGet(() -> !process(Layout.NAMES).isAlive()); // nothing can be said while it is dead
-        };
+        if (node.role() == Role.GATEWAY || node.role() == Role.META) {
+            return Files.exists(home.resolve("ready"));
+        }
+        try {
+            return rocketmq.isRegistered(node) || node.role() == Role.NAMES; // any answer shows that it runs
+        } catch (IOException e) {
+            return !process(Layout.NAMES).isAlive(); // nothing can be said while it is dead
+        }
     }
 
-    /** What the name server knows, as JSON. Only the processes can look up the names in it. */
-    private Optional<String> brokers() {
-        String nameServer = layout.address(Layout.NAMES) + ":" + layout.port(Port.SERVICE);
-        RemotingCommand request = RemotingCommand.createRequestCommand(RequestCode.GET_BROKER_CLUSTER_INFO, null);
-        try {
-            byte[] answer =
-                    remoting.invokeSync(nameServer, request, REQUEST_MILLIS).getBody();
-            return Optional.of(new String(answer, StandardCharsets.UTF_8));
-        } catch (RemotingException e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
+    RocketMqAdmin rocketmq() {
+        return rocketmq;
+    }
+
+    SmallDisk disk(Node broker) {
+        return Objects.requireNonNull(disks.get(broker), broker::toString);
+    }
+
+    Stage stage(Node node) {
+        return stages.getOrDefault(node, commands.programs().firstStage());
+    }
+
+    /** Chooses what a gateway or member runs from its next start on. */
+    void install(Node node, Stage stage) throws IOException {
+        process(node).use(commands.prepare(node, stage));
+        stages.put(node, stage);
+    }
+
+    /** @throws IOException if the gateway or member does not answer, or says that it is not ready */
+    void requireReady(Node node) throws IOException {
+        MetricsPage.text(page(node, "/readyz"));
     }
 
     Layout layout() {
@@ -177,9 +188,12 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         processes.values().forEach(ClusterProcess::end);
-        remoting.shutdown();
+        rocketmq.close();
         for (Proxy proxy : proxies.values()) {
             proxy.close();
+        }
+        for (SmallDisk disk : disks.values()) {
+            disk.close();
         }
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
     }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.bench.faults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
@@ -17,8 +18,9 @@ final class ClusterProcess {
     private static final int STOP_SECONDS = 60;
 
     private final Path home;
-    private final ProcessBuilder builder;
     private final BooleanSupplier ready;
+    private ProcessBuilder builder;
+    private volatile long readyNanos;
     private @Nullable Process process;
     private boolean over;
 
@@ -26,6 +28,15 @@ final class ClusterProcess {
         this.home = home;
         this.builder = builder;
         this.ready = ready;
+    }
+
+    Path home() {
+        return home;
+    }
+
+    /** For the next start. */
+    synchronized void use(ProcessBuilder next) {
+        builder = next;
     }
 
     /** Starts it, or starts it again on its data. */
@@ -42,6 +53,12 @@ final class ClusterProcess {
         if (!Pacer.await(START_SECONDS, () -> !isAlive() || ready.getAsBoolean()) || !isAlive()) {
             throw new IOException(home.getFileName() + " did not start: see " + home);
         }
+        readyNanos = System.nanoTime();
+    }
+
+    /** Returns when it has been ready for so long. */
+    void awaitAge(Duration age) {
+        Pacer.parkUntil(readyNanos + age.toNanos());
     }
 
     synchronized long pid() {

@@ -15,28 +15,35 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
+import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
 
 /**
  * How each process is started: from the built distribution, with public configuration only.
  *
- * @param distribution the unpacked one
  * @param work folder for data and logs
  */
-record Commands(Layout layout, Path distribution, Path work, boolean deliverFromMemory) {
+record Commands(Layout layout, Programs programs, Path work, boolean deliverFromMemory) {
+    /** The value of {@code compatibleWith} during an upgrade. */
+    private static final String FORMER_RELEASE = "d44a9946";
 
     Path home(Node node) {
         return work.resolve(node.toString());
     }
 
+    /** Where a broker has its commit log. */
+    Path disk(Node broker) {
+        return home(broker).resolve("disk");
+    }
+
     /** Makes the folders and files of a process. */
-    ProcessBuilder prepare(Node node) throws IOException {
+    ProcessBuilder prepare(Node node, Stage stage) throws IOException {
         Path home = home(node);
         Files.createDirectories(home.resolve("logs"));
         Files.createDirectories(home.resolve("tmp"));
-        Files.writeString(home.resolve("hosts"), layout.hosts(node));
+        Files.writeString(home.resolve("hosts"), layout.hosts(node) + ownName());
         List<String> command = switch (node.role()) {
-            case GATEWAY -> gateway(node, "-Xmx256m", "org.apache.rocketmq.mqtt.launcher.Gateway");
-            case META -> gateway(node, "-Xmx192m", "org.apache.rocketmq.mqtt.launcher.MetaMain");
+            case GATEWAY -> gateway(node, stage, "-Xmx256m", "org.apache.rocketmq.mqtt.launcher.Gateway");
+            case META -> gateway(node, stage, "-Xmx192m", "org.apache.rocketmq.mqtt.launcher.MetaMain");
             case BROKER, SLAVE -> rocketmq(node, "-Xmx512m", "org.apache.rocketmq.broker.BrokerStartup");
             case NAMES -> rocketmq(node, "-Xmx128m", "org.apache.rocketmq.namesrv.NamesrvStartup");
         };
@@ -48,10 +55,20 @@ record Commands(Layout layout, Path distribution, Path work, boolean deliverFrom
                         home.resolve("logs/process.out").toFile()));
         process.environment().keySet().removeIf(name -> name.startsWith("MQTT_"));
         setEnvironment(node, process.environment());
+        if (stage == Stage.COMPATIBLE) {
+            process.environment().put("MQTT_COMPATIBLE_WITH", FORMER_RELEASE);
+        }
         return process;
     }
 
-    private List<String> gateway(Node node, String heap, String main) {
+    /** On a host that has only loopback, RocketMQ does not start unless it can look up the name of the host. */
+    private static String ownName() throws IOException {
+        Path name = Path.of("/proc/sys/kernel/hostname");
+        return Files.exists(name) ? "127.0.0.1 " + Files.readAllLines(name).get(0) + "\n" : "";
+    }
+
+    private List<String> gateway(Node node, Stage stage, String heap, String main) {
+        Path distribution = programs.distribution(stage);
         List<String> command = java(node, heap);
         command.add("-Dio.netty.maxDirectMemory=0"); // the JVM counts the buffers of Netty, and limits them
         command.add("-Dmqtt.log.console=OFF");
@@ -68,11 +85,15 @@ record Commands(Layout layout, Path distribution, Path work, boolean deliverFrom
         try (Writer out = Files.newBufferedWriter(settings)) {
             settings(node).store(out, null);
         }
-        Path libraries = distribution.resolve("lib-embedded");
+        Path libraries = programs.rocketmq().orElse(programs.distribution().resolve("lib-embedded"));
+        Path logging = programs.distribution().resolve("conf/logback-embedded.xml");
         List<String> command = java(node, heap);
         command.addAll(List.of("-XX:MaxDirectMemorySize=256m", "-Dtls.server.mode=disabled"));
         command.addAll(List.of("-Dtls.test.mode.enable=false", "-Duser.home=" + home(node)));
-        command.add("-Dlogback.configurationFile=" + distribution.resolve("conf/logback-embedded.xml"));
+        command.addAll(List.of("-Dlogback.configurationFile=" + logging, "-Drmq.logback.configurationFile=" + logging));
+        for (String internal : List.of("java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref")) {
+            command.add("--add-opens=java.base/" + internal + "=ALL-UNNAMED");
+        }
         command.addAll(List.of("-cp", libraries + ":" + libraries + "/*", main, "-c", settings.toString()));
         return command;
     }
@@ -82,25 +103,39 @@ record Commands(Layout layout, Path distribution, Path work, boolean deliverFrom
         Properties settings = new Properties();
         settings.put("listenPort", Integer.toString(layout.port(Port.SERVICE)));
         settings.put("bindAddress", layout.address(node));
+        boolean controller = layout.replication() == Replication.CONTROLLER;
         if (node.role() == Role.NAMES) {
             settings.put("kvConfigPath", home(node).resolve("kvConfig.json").toString());
+            if (controller) {
+                settings.put("enableControllerInNamesrv", "true");
+                settings.put("controllerDLegerGroup", "group1");
+                settings.put("controllerDLegerPeers", "n0-" + layout.controller());
+                settings.put("controllerDLegerSelfId", "n0");
+            }
             return settings;
         }
-        try (InputStream common = Commands.class.getResourceAsStream("broker.conf")) {
-            settings.load(Objects.requireNonNull(common));
+        load("broker.conf", settings);
+        if (controller && layout.replicas().contains(node)) {
+            load("controller-mode.conf", settings);
+            settings.put("controllerAddr", layout.controller());
+        } else if (node.role() == Role.SLAVE) {
+            settings.put("brokerId", "1");
+            settings.put("brokerRole", "SLAVE");
         }
-        boolean master = node.role() == Role.BROKER;
-        settings.put("brokerName", new Node(Role.BROKER, node.number()).toString());
-        settings.put("brokerId", master ? "0" : "1");
-        settings.put("brokerRole", master ? "ASYNC_MASTER" : "SLAVE");
+        settings.put("brokerName", node.brokerName());
         settings.put("brokerIP1", node.host());
         settings.put("brokerIP2", layout.address(node));
         settings.put("namesrvAddr", layout.name(Layout.NAMES, Port.SERVICE));
         settings.put("storePathRootDir", home(node).resolve("store").toString());
-        settings.put("storePathCommitLog", home(node).resolve("store/commitlog").toString());
+        settings.put("storePathCommitLog", disk(node).resolve("commitlog").toString());
         settings.put("haListenPort", Integer.toString(layout.replicationPort(node)));
-        settings.put("slaveReadEnable", Boolean.toString(layout.slaves()));
         return settings;
+    }
+
+    private static void load(String resource, Properties settings) throws IOException {
+        try (InputStream in = Commands.class.getResourceAsStream(resource)) {
+            settings.load(Objects.requireNonNull(in));
+        }
     }
 
     private List<String> java(Node node, String heap) {

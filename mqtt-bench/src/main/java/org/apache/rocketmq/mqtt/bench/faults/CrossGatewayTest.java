@@ -29,7 +29,7 @@ public final class CrossGatewayTest implements Scenario {
                 .mapToObj(i ->
                         new Topology.Subscriber(true, List.of(new Topology.Filter("cross/idle/" + i, 1, List.of()))))
                 .toList();
-        try (Cluster cluster = Cluster.start(options, 3, options.number("brokers"), false, false);
+        try (Cluster cluster = Cluster.start(options, 3, options.number("brokers"));
                 MqttServers servers = cluster.servers(options, MqttServers.TIMEOUT_MILLIS)) {
             LoadClients.Factory clients = LoadClients.factory(servers, LoadClients.UNLIMITED);
             LoadClients.Factory third = (index, node, id, clean, events) -> clients.client(index, 2, id, clean, events);

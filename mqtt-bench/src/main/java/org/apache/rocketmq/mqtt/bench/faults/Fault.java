@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.faults;
 
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -26,25 +27,73 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         SILENCE,
         SLOW,
         /** SIGTERM, as for a new version. */
-        STOP;
+        STOP,
+        /** {@code kill -9} of a master in controller mode, which returns as the slave. */
+        FAILOVER(0, 30_000),
+        /** The name server takes the write permission of a broker away. */
+        READ_ONLY(15_000, 0),
+        /** The disk of a broker is filled until it refuses messages. */
+        FULL_DISK(20_000, 10_000),
+        /** A broker gets a small part of its processor time. */
+        STARVE(20_000, 0),
+        /** {@code kill -9} of a member, which returns without its data. */
+        EMPTY_DISK(0, 15_000),
+        /** One restart of a rolling upgrade. */
+        UPGRADE;
+
+        /** Added to the time that it lasts, because brokers and gateways need some seconds to notice it. */
+        final int extraMillis;
+
+        /** What the schedule leaves for healing it. */
+        private final int healMillis;
+
+        Kind() {
+            this(0, 0);
+        }
+
+        Kind(int extraMillis, int healMillis) {
+            this.extraMillis = extraMillis;
+            this.healMillis = healMillis;
+        }
 
         /** Whether a process disappears for the others without notice. */
         boolean isLoss() {
-            return this != SLOW && this != STOP;
+            return switch (this) {
+                case KILL, PAUSE, CUT, SILENCE, FAILOVER, EMPTY_DISK -> true;
+                case SLOW, STOP, READ_ONLY, FULL_DISK, STARVE, UPGRADE -> false;
+            };
         }
 
-        boolean hitsProcess() {
-            return this == KILL || this == PAUSE || this == STOP;
+        boolean hitsLinks() {
+            return this == CUT || this == SILENCE || this == SLOW;
+        }
+
+        /** For example "full-disk". */
+        String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
     int endMillis() {
-        return atMillis + lastsMillis;
+        return atMillis + lastsMillis + kind.healMillis;
+    }
+
+    /** Whether a broker may leave a request unanswered. One that only refuses messages answers all requests. */
+    boolean failsBroker() {
+        return family().equals("broker") && kind != Kind.READ_ONLY && kind != Kind.FULL_DISK;
     }
 
     /** The kind of process that suffers most, for example "meta". Two faults at a time are of two families. */
     String family() {
         return target.substring(target.indexOf('>') + 1).replaceAll("-.*", "");
+    }
+
+    /** It waits while two others, or one of its family, last. The restarts of an upgrade overlap with nothing. */
+    boolean waitsFor(List<Fault> lasting) {
+        return lasting.size() >= 2
+                || lasting.stream()
+                        .anyMatch(other ->
+                                other.family().equals(family()) || other.kind == Kind.UPGRADE || kind == Kind.UPGRADE);
     }
 
     /** Whether a topic may change its broker because of it. */
@@ -70,16 +119,12 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         String general = target.replaceAll("-\\d+", "");
         boolean all =
                 target.contains(">") && !target.substring(target.indexOf('>')).contains("-");
-        return word() + " " + general.replace(">", all ? " to all of " : " to ");
-    }
-
-    private String word() {
-        return kind.name().toLowerCase(Locale.ROOT);
+        return kind.word() + " " + general.replace(">", all ? " to all of " : " to ");
     }
 
     @Override
     public String toString() {
         String how = kind == Kind.SLOW ? " by " + delayMillis + " ms, " + bytesPerSecond + " B/s" : "";
-        return word() + " " + target + how;
+        return kind.word() + " " + target + how;
     }
 }

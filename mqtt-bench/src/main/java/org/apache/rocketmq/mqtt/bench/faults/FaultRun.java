@@ -44,6 +44,9 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     private static final int BURSTS_PER_SECOND = 2;
     private static final int BURST = 9;
 
+    /** Messages a second in bursts. */
+    static final int BURST_RATE = BURSTS_PER_SECOND * BURST;
+
     /** How often subscribers make sure that the gateway has their acknowledgements. */
     private static final int PING_MILLIS = 250;
 

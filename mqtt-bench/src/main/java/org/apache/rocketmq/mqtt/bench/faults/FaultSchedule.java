@@ -2,19 +2,19 @@
 package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.faults.Fault.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes the faults of a run from a seed. At most two last at a time, of different families, so that a majority of the
  * metadata members and one of several brokers always run.
- *
- * @param slaves whether the first broker has one
  */
-record FaultSchedule(int gateways, int brokers, boolean slaves) {
+record FaultSchedule(int gateways, int brokers, Replication replication) {
     private static final int SHORTEST_MILLIS = 1_000;
     private static final int LONGEST_MILLIS = 12_000;
     private static final int MOST_DELAY_MILLIS = 300;
@@ -23,7 +23,8 @@ record FaultSchedule(int gateways, int brokers, boolean slaves) {
     private static final int TRIES = 50;
 
     /**
-     * The same arguments give the same faults.
+     * The same arguments give the same faults. An upgrade comes first and is always complete, so that the other faults
+     * test this release and not the former one.
      *
      * @param millis the last fault begins before
      * @param gapMillis from the beginning of one fault to that of the next, at least; at most twice that
@@ -31,10 +32,15 @@ record FaultSchedule(int gateways, int brokers, boolean slaves) {
      */
     List<Fault> make(long seed, int millis, int gapMillis, Set<Kind> kinds) {
         Random random = new Random(seed);
-        List<Kind> choices = kinds.stream().sorted().toList();
+        List<Kind> choices =
+                kinds.stream().filter(kind -> kind != Kind.UPGRADE).sorted().toList();
         List<Fault> faults = new ArrayList<>();
         int at = gapMillis / 2 + random.nextInt(gapMillis / 2 + 1);
-        while (at < millis && !kinds.isEmpty()) {
+        for (String target : kinds.contains(Kind.UPGRADE) ? upgrade() : List.<String>of()) {
+            faults.add(new Fault(faults.size() + 1, at, 0, Kind.UPGRADE, target, 0, 0));
+            at += gapMillis;
+        }
+        while (at < millis && !choices.isEmpty()) {
             Fault fault = fault(random, faults, at, choices);
             if (fault != null) {
                 faults.add(fault);
@@ -49,8 +55,8 @@ record FaultSchedule(int gateways, int brokers, boolean slaves) {
                 before.stream().filter(fault -> fault.endMillis() > at).toList();
         for (int i = 0; i < TRIES && lasting.size() < 2; i++) {
             Kind kind = kinds.get(random.nextInt(kinds.size()));
-            int lasts = SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS + 1);
-            List<String> targets = kind.hitsProcess() ? processes() : links();
+            int lasts = kind.extraMillis + SHORTEST_MILLIS + random.nextInt(LONGEST_MILLIS - SHORTEST_MILLIS + 1);
+            List<String> targets = targets(kind);
             String target = targets.get(random.nextInt(targets.size()));
             boolean slow = kind == Kind.SLOW;
             int delay = slow ? random.nextInt(MOST_DELAY_MILLIS) : 0;
@@ -63,17 +69,42 @@ record FaultSchedule(int gateways, int brokers, boolean slaves) {
         return null;
     }
 
+    /** The members, then the gateways, then the gateways again without {@code compatibleWith}. */
+    private List<String> upgrade() {
+        List<String> targets = new ArrayList<>(Collections.nCopies(Layout.MEMBERS, Targets.NEXT_MEMBER));
+        targets.addAll(numbered("gateway", gateways));
+        targets.addAll(numbered("gateway", gateways));
+        return targets;
+    }
+
+    private List<String> targets(Kind kind) {
+        return switch (kind) {
+            case KILL, PAUSE, STOP -> processes();
+            case CUT, SILENCE, SLOW -> links();
+            case FAILOVER -> List.of(Layout.REPLICATED.toString());
+            case READ_ONLY, FULL_DISK, STARVE -> numbered("broker", brokers);
+            case EMPTY_DISK -> List.of(Targets.LEADER, Targets.FOLLOWER);
+            case UPGRADE -> upgrade();
+        };
+    }
+
+    private static List<String> numbered(String role, int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(i -> role + "-" + i).toList();
+    }
+
     /** Gateways, members and brokers about equally often, the name server less often. */
     private List<String> processes() {
-        List<String> targets = new ArrayList<>(List.of("names-1", "meta-leader", "meta-leader", "meta-follower"));
+        List<String> targets = new ArrayList<>(List.of("names-1", Targets.LEADER, Targets.LEADER, Targets.FOLLOWER));
         for (int i = 0; i < 3; i++) {
             targets.add("gateway-" + (1 + i % gateways));
         }
         for (int i = 0; i < 2; i++) {
             targets.add("broker-" + (1 + i % brokers));
         }
-        if (slaves) {
-            targets.add("slave-1");
+        switch (replication) {
+            case SLAVE -> targets.add("slave-1");
+            case CONTROLLER -> targets.add(Targets.REPLICA); // a fault of the broker, since its master waits for it
+            case NONE -> {}
         }
         return targets;
     }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -23,24 +24,30 @@ import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 /** A cluster under load, and faults by a schedule. */
 public final class FaultTest implements Scenario {
     private static final int CLIENT_TIMEOUT_MILLIS = 3_000;
+    private static final long SPARE_DISK_BYTES = 128 << 20;
+    private static final int STORED_MESSAGE_BYTES = 2_000;
     private static final Pattern COUNTERS = Pattern.compile("^mqtt_(discard|sweep|peer_events|peer_failed)");
 
     @Override
     public void run(Options options, Report report) throws Exception {
         int seed = options.seed();
-        int gateways = options.number("gateways");
-        int brokers = options.number("brokers");
-        boolean slaves = options.on("slaves");
+        Set<Kind> kinds = kinds(options);
+        Setup setup = setup(options, kinds);
         int millis = options.number("minutes") * 60_000;
-        List<Fault> schedule = new FaultSchedule(gateways, brokers, slaves)
-                .make(seed, millis, options.number("gap") * 1_000, kinds(options.get("faults")));
+        List<Fault> schedule = new FaultSchedule(setup.gateways(), setup.brokers(), setup.replication())
+                .make(seed, millis, options.number("gap") * 1_000, kinds);
         schedule.forEach(fault ->
                 System.err.printf("plan: %d s: %s for %d ms%n", fault.atMillis() / 1_000, fault, fault.lastsMillis()));
         report.put("run", "seed", seed);
         if (options.on("plan")) {
             return;
         }
-        try (Cluster cluster = Cluster.start(options, gateways, brokers, slaves, true);
+        if (setup.replication() == Replication.CONTROLLER
+                && options.givenFolder("rocketmq").isEmpty()) {
+            throw new Options.UsageException(
+                    "--rocketmq: no value (expected: lib/ of RocketMQ 5, because the distribution has no controller)");
+        }
+        try (Cluster cluster = Cluster.start(options, setup);
                 EventLog log = new EventLog(Path.of(options.get("work"), "history.jsonl"));
                 MqttServers servers = cluster.servers(options, CLIENT_TIMEOUT_MILLIS);
                 FaultRun run = new FaultRun(options, servers, log, seed)) {
@@ -53,22 +60,49 @@ public final class FaultTest implements Scenario {
         }
     }
 
-    private static Set<Kind> kinds(String names) throws Options.UsageException {
+    static Set<Kind> kinds(Options options) throws Options.UsageException {
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
-        for (String name : names.split(",", -1)) {
+        for (String name : options.get("faults").split(",", -1)) {
             switch (name) {
                 case "kill" -> kinds.add(Kind.KILL);
                 case "pause" -> kinds.add(Kind.PAUSE);
                 case "cut" -> kinds.addAll(List.of(Kind.CUT, Kind.SILENCE));
                 case "slow" -> kinds.add(Kind.SLOW);
                 case "stop" -> kinds.add(Kind.STOP);
+                case "failover" -> kinds.add(Kind.FAILOVER);
+                case "read-only" -> kinds.add(Kind.READ_ONLY);
+                case "full-disk" -> kinds.add(Kind.FULL_DISK);
+                case "starve" -> kinds.add(Kind.STARVE);
+                case "empty-disk" -> kinds.add(Kind.EMPTY_DISK);
+                case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE)));
                 case "none" -> {}
                 default ->
-                    throw new Options.UsageException(
-                            "--faults: " + name + " (expected: some of kill,pause,cut,slow,stop, or none)");
+                    throw new Options.UsageException("--faults: " + name + " (expected: all, none, or some of "
+                            + "kill,pause,cut,slow,stop,failover,read-only,full-disk,starve,empty-disk)");
             }
         }
+        if (!options.get("upgrade-from").isEmpty()) {
+            kinds.add(Kind.UPGRADE);
+        }
         return kinds;
+    }
+
+    static Setup setup(Options options, Set<Kind> kinds) throws Options.UsageException {
+        Replication fixed = options.on("slaves") ? Replication.SLAVE : Replication.NONE;
+        return new Setup(
+                options.number("gateways"),
+                options.number("brokers"),
+                kinds.contains(Kind.FAILOVER) ? Replication.CONTROLLER : fixed,
+                true,
+                kinds.contains(Kind.FULL_DISK) ? diskBytes(options) : 0,
+                options.givenFolder("upgrade-from"));
+    }
+
+    /** Room for all messages of the run, so that only the fault fills a disk. */
+    private static long diskBytes(Options options) {
+        long perSecond = (long) options.number("rate") + options.number("group-rate") + FaultRun.BURST_RATE;
+        long seconds = options.number("minutes") * 60L + options.number("warmup") * 2L;
+        return SPARE_DISK_BYTES + perSecond * seconds * STORED_MESSAGE_BYTES;
     }
 
     @SuppressWarnings("try") // the load goes on until it is closed
@@ -123,12 +157,25 @@ public final class FaultTest implements Scenario {
             long sent = run.scene.log.millis(one.sinceNanos());
             run.scene.log.event("violation", "what", one.toString(), "since_ms", sent);
         }
+        describeUpgrade(run, report);
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));
         for (Layout.Node gateway : cluster.layout().nodes(Layout.Role.GATEWAY)) {
             if (!dead.contains(gateway)) {
                 describeCounters(gateway.toString(), cluster.page(gateway, "/metrics"), report);
             }
+        }
+    }
+
+    /** The former release promises less than this one, so the reader needs to know when a finding arose. */
+    private static void describeUpgrade(FaultRun run, Report report) {
+        OptionalLong end = run.scene.faults.stream()
+                .filter(one -> one.fault.kind() == Kind.UPGRADE)
+                .mapToLong(one -> run.scene.log.millis(one.healed))
+                .max();
+        if (end.isPresent() && !report.ok()) {
+            report.note("the upgrade ended at " + end.getAsLong() + " ms of history.jsonl; compare earlier violations"
+                    + " with \"Differences between versions\" in docs/operation.md");
         }
     }
 

@@ -14,17 +14,20 @@ import java.util.stream.Stream;
  * names of the others lead to its links.
  *
  * @param block second byte of every address
- * @param slaves whether the first broker has a slave
  * @param proxied whether there are links; if not, names lead to the processes themselves
- * @param ports one for each {@link Port}, and one for the replication of each broker and of the slave
+ * @param ports one for each {@link Port}, one for the replication of each broker and of the slave, and one for the
+ *     controller
  */
-record Layout(int block, int gateways, int brokers, boolean slaves, boolean proxied, List<Integer> ports) {
-    private static final int MEMBERS = 3;
+record Layout(int block, int gateways, int brokers, Replication replication, boolean proxied, List<Integer> ports) {
+    static final int MEMBERS = 3;
 
     /** Where the links of the load program begin. */
     static final String CLIENTS = "clients";
 
     static final Node NAMES = new Node(Role.NAMES, 1);
+
+    /** The broker that may have a slave. In controller mode, the names of the two do not tell which is the master. */
+    static final Node REPLICATED = new Node(Role.BROKER, 1);
 
     /**
      * In the order in which they are started. The base is added to the number of a process, which gives the last byte of
@@ -71,6 +74,11 @@ record Layout(int block, int gateways, int brokers, boolean slaves, boolean prox
             return this + ".faults";
         }
 
+        /** Of a broker or its slave. */
+        String brokerName() {
+            return new Node(Role.BROKER, number).toString();
+        }
+
         private int octet() {
             return role.base + number;
         }
@@ -94,10 +102,15 @@ record Layout(int block, int gateways, int brokers, boolean slaves, boolean prox
             case GATEWAY -> gateways;
             case META -> MEMBERS;
             case BROKER -> brokers;
-            case SLAVE -> slaves ? 1 : 0;
+            case SLAVE -> replication == Replication.NONE ? 0 : 1;
             case NAMES -> 1;
         };
         return IntStream.rangeClosed(1, count).mapToObj(i -> new Node(role, i)).toList();
+    }
+
+    /** The first broker and its slave. */
+    List<Node> replicas() {
+        return Stream.concat(Stream.of(REPLICATED), nodes(Role.SLAVE).stream()).toList();
     }
 
     /** Clients and gateways reach all others through links, and members reach members. Brokers have none. */
@@ -121,6 +134,11 @@ record Layout(int block, int gateways, int brokers, boolean slaves, boolean prox
     int replicationPort(Node broker) {
         int index = broker.role() == Role.SLAVE ? brokers : broker.number() - 1;
         return ports.get(Port.values().length + index);
+    }
+
+    /** Address and port of the controller, which is a part of the name server. */
+    String controller() {
+        return address(NAMES) + ":" + ports.get(Port.values().length + brokers + 1);
     }
 
     String address(Node node) {

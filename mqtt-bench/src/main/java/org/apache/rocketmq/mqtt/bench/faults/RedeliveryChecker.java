@@ -155,7 +155,7 @@ final class RedeliveryChecker {
     }
 
     private boolean brokerFailed(long from, long to) {
-        return faults.stream().anyMatch(one -> one.fault.family().equals("broker") && one.touches(from, to));
+        return faults.stream().anyMatch(one -> one.fault.failsBroker() && one.touches(from, to));
     }
 
     /** The client writes its last acknowledgement for a packet id, of any QoS. */

@@ -37,7 +37,7 @@ public final class StressTest implements Scenario {
         Topology topology =
                 Topology.of(prefix, PUBLISHERS, PUBLISHERS, 1, true, 1, 1).persistent();
         Layout.Node gateway = new Layout.Node(Layout.Role.GATEWAY, 1);
-        try (Cluster cluster = Cluster.start(options, 1, 1, false, false);
+        try (Cluster cluster = Cluster.start(options, 1, 1);
                 MqttServers servers = cluster.servers(options, MqttServers.TIMEOUT_MILLIS);
                 LoadClients flood = LoadClients.open(options, topology, LoadClients.factory(servers, WINDOW))) {
             flood.disconnectSubscribers();

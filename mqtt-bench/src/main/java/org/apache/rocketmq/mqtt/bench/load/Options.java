@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
@@ -131,6 +132,11 @@ public final class Options {
             throw new UsageException("--" + name + ": " + folder + " (expected: a folder)");
         }
         return folder.toAbsolutePath();
+    }
+
+    /** Like {@link #folder}, for an argument that may be left out. */
+    public Optional<Path> givenFolder(String name) throws UsageException {
+        return get(name).isEmpty() ? Optional.empty() : Optional.of(folder(name));
     }
 
     /** A time given in seconds. */

@@ -36,7 +36,7 @@ public final class DifferencesTest implements Scenario {
                 gateway.keepLogs(options.folder("work"));
             }
         } else {
-            try (Cluster cluster = Cluster.start(options, options.number("gateways"), 1, false, false)) {
+            try (Cluster cluster = Cluster.start(options, options.number("gateways"), 1)) {
                 compare(cluster.gateways(), given, options, report);
             }
         }

@@ -7,11 +7,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.faults.Fault.Kind;
+import org.apache.rocketmq.mqtt.bench.load.Options;
+import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.junit.jupiter.api.Test;
 
 class FaultScheduleTest {
-    private static final FaultSchedule SCHEDULE = new FaultSchedule(3, 2, true);
+    private static final FaultSchedule SCHEDULE = new FaultSchedule(3, 2, Replication.SLAVE);
     private static final int HOUR_MILLIS = 3_600_000;
 
     private static List<Fault> schedule(long seed, int gapMillis, Set<Kind> kinds) {
@@ -107,5 +110,70 @@ class FaultScheduleTest {
         assertThat(type(Kind.SLOW, "gateway-1>gateway-2")).isEqualTo("slow gateway to gateway");
         assertThat(type(Kind.SILENCE, "gateway-1>gateway")).isEqualTo("silence gateway to all of gateway");
         assertThat(type(Kind.CUT, "meta-leader>meta")).isEqualTo("cut meta-leader to all of meta");
+    }
+
+    @Test
+    void upgradesTheMembersThenTheGatewaysTwiceBeforeAnyOtherFault() {
+        List<Fault> faults = schedule(7, 5_000, EnumSet.allOf(Kind.class));
+        assertThat(faults.subList(0, 9))
+                .allMatch(fault -> fault.kind() == Kind.UPGRADE)
+                .extracting(Fault::target)
+                .containsExactly(
+                        "meta-next",
+                        "meta-next",
+                        "meta-next",
+                        "gateway-1",
+                        "gateway-2",
+                        "gateway-3",
+                        "gateway-1",
+                        "gateway-2",
+                        "gateway-3");
+        assertThat(faults.subList(9, faults.size()).stream().map(Fault::kind).distinct())
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE)));
+        assertThat(SCHEDULE.make(7, 1_000, 5_000, EnumSet.of(Kind.UPGRADE))).hasSize(9);
+    }
+
+    @Test
+    void aRestartOfAnUpgradeOverlapsWithNothing() {
+        Fault upgrade = new Fault(1, 0, 0, Kind.UPGRADE, "meta-next", 0, 0);
+        assertThat(upgrade.waitsFor(List.of())).isFalse();
+        assertThat(upgrade.waitsFor(List.of(fault("gateway-1")))).isTrue();
+        assertThat(fault("gateway-1").waitsFor(List.of(upgrade))).isTrue();
+        assertThat(fault("gateway-1").waitsFor(List.of(fault("broker-1")))).isFalse();
+        assertThat(fault("gateway-1").waitsFor(List.of(fault("gateway-2")))).isTrue();
+        assertThat(fault("gateway-1").waitsFor(List.of(fault("broker-1"), fault("names-1"))))
+                .isTrue();
+    }
+
+    @Test
+    void neverHitsBothReplicasInControllerMode() {
+        assertThat(new FaultSchedule(3, 2, Replication.CONTROLLER).make(7, HOUR_MILLIS, 5_000, EnumSet.of(Kind.KILL)))
+                .extracting(Fault::target)
+                .contains(Targets.REPLICA)
+                .doesNotContain("slave-1");
+        assertThat(fault(Targets.REPLICA).waitsFor(List.of(fault("broker-1")))).isTrue();
+    }
+
+    @Test
+    void aBrokerThatOnlyRefusesMessagesExplainsNoDuplicate() {
+        assertThat(Stream.of(Kind.KILL, Kind.FAILOVER, Kind.STARVE, Kind.READ_ONLY, Kind.FULL_DISK)
+                        .filter(kind -> new Fault(1, 0, 1, kind, "broker-1", 0, 0).failsBroker()))
+                .containsExactly(Kind.KILL, Kind.FAILOVER, Kind.STARVE);
+    }
+
+    /** Reports name a seed, to repeat their run with a later build. */
+    @Test
+    void aSeedKeepsItsFaults() throws UsageException {
+        Set<Kind> usual = FaultTest.kinds(Options.of("faults"));
+        assertThat(SCHEDULE.make(314_159, 120_000, 12_000, usual))
+                .extracting(fault -> fault.atMillis() / 1_000 + " s: " + fault + " for " + fault.lastsMillis() + " ms")
+                .containsExactly(
+                        "9 s: pause meta-follower for 10764 ms",
+                        "21 s: cut gateway-2>broker-1 for 7428 ms",
+                        "40 s: pause gateway-3 for 7135 ms",
+                        "53 s: cut gateway-2>broker-1 for 2300 ms",
+                        "77 s: kill meta-leader for 9639 ms",
+                        "91 s: kill gateway-2 for 6165 ms",
+                        "113 s: slow gateway-2>broker-1 by 295 ms, 205465 B/s for 1698 ms");
     }
 }
