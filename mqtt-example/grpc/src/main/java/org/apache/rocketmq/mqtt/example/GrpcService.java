@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.example;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import org.apache.rocketmq.client.apis.ClientConfiguration;
+import org.apache.rocketmq.client.apis.ClientException;
+import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
+import org.apache.rocketmq.client.apis.consumer.FilterExpression;
+import org.apache.rocketmq.client.apis.consumer.PushConsumer;
+import org.apache.rocketmq.client.apis.message.MessageBuilder;
+import org.apache.rocketmq.client.apis.message.MessageView;
+import org.apache.rocketmq.client.apis.producer.Producer;
+import org.apache.rocketmq.client.apis.producer.Transaction;
+import org.apache.rocketmq.client.apis.producer.TransactionResolution;
+
+/**
+ * Takes the orders of devices with RocketMQ's gRPC SDK, and answers with each type of message. The SDK sends only one
+ * type to a RocketMQ topic, so the property {@code originMqttTopic} says where devices get a message.
+ *
+ * @param topic the parent topic of the devices
+ */
+public record GrpcService(Producer producer, String topic) {
+
+    private static final ClientServiceProvider SDK = ClientServiceProvider.loadService();
+
+    public static void main(String[] args) throws Exception {
+        if (args.length != 2) {
+            System.err.println("usage: GrpcService PROXY_HOST:PORT PARENT_TOPIC");
+            System.exit(64);
+        }
+        String topic = args[1];
+        ClientConfiguration proxy = ClientConfiguration.newBuilder()
+                .setEndpoints(args[0])
+                .enableSsl(false)
+                .setRequestTimeout(Duration.ofSeconds(30))
+                .build();
+        try (Producer producer = SDK.newProducerBuilder()
+                        .setClientConfiguration(proxy)
+                        // After a crash, a real service looks the order up in its database.
+                        .setTransactionChecker(message -> TransactionResolution.COMMIT)
+                        .build();
+                PushConsumer consumer = SDK.newPushConsumerBuilder()
+                        .setClientConfiguration(proxy)
+                        .setConsumerGroup(topic + "_service")
+                        .setSubscriptionExpressions(Map.of(topic, new FilterExpression("MQTT_COMMON")))
+                        .setMessageListener(new GrpcService(producer, topic)::take)
+                        .build()) {
+            System.out.println(consumer.getConsumerGroup() + " waits for messages of devices");
+            new CountDownLatch(1).await(); // until the process is stopped
+        }
+    }
+
+    private ConsumeResult take(MessageView order) {
+        try {
+            answer(order);
+            return ConsumeResult.SUCCESS;
+        } catch (ClientException e) {
+            System.err.println("RocketMQ will deliver " + order.getMessageId() + " again: " + e);
+            return ConsumeResult.FAILURE;
+        }
+    }
+
+    private void answer(MessageView order) throws ClientException {
+        String item = StandardCharsets.UTF_8.decode(order.getBody()).toString();
+        String device = topic + "/answers/" + order.getProperties().get("clientId");
+
+        // A record for other services. The subscribers of the order do not get it.
+        producer.send(copy(order, topic + "_archive", item).build());
+
+        producer.send(copy(order, topic, "received " + item)
+                .addProperty("originMqttTopic", device)
+                .build());
+
+        producer.send(copy(order, topic + "_delay", "remember " + item)
+                .addProperty("originMqttTopic", device)
+                .setDeliveryTimestamp(System.currentTimeMillis() + 1_000)
+                .build());
+
+        Transaction transaction = producer.beginTransaction();
+        producer.send(
+                copy(order, topic + "_transaction", "paid " + item)
+                        .addProperty("originMqttTopic", device)
+                        .build(),
+                transaction);
+        transaction.commit(); // after the commit in the service's database
+
+        for (String step : List.of("packed", "shipped", "delivered")) {
+            producer.send(copy(order, topic + "_fifo", step + " " + item)
+                    .addProperty("originMqttTopic", device + "/" + step)
+                    .setMessageGroup(order.getMessageId().toString())
+                    .build());
+        }
+    }
+
+    /** A message with the properties of the order. They include the Correlation Data of MQTT 5.0. */
+    private static MessageBuilder copy(MessageView order, String to, String text) {
+        MessageBuilder message = SDK.newMessageBuilder().setTopic(to).setBody(text.getBytes(StandardCharsets.UTF_8));
+        order.getProperties().forEach(message::addProperty);
+        return message;
+    }
+}
