@@ -761,6 +761,9 @@
       </activation>
       <modules>
         <module>mqtt-embedded/rocketmq-4.9</module>
+        <module>mqtt-embedded/proxy</module>
+        <module>mqtt-example/grpc</module>
+        <module>mqtt-example/spring</module>
       </modules>
       <dependencies>
         <dependency>

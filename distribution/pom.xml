@@ -133,9 +133,39 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- Only so that its files are there before: tests start them as a process. -->
+          <!-- This and the next three only so that their files are there before: tests start them as processes. -->
           <groupId>${project.groupId}</groupId>
           <artifactId>mqtt-rocketmq-4.9</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-rocketmq-proxy</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-example-grpc</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-example-spring</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

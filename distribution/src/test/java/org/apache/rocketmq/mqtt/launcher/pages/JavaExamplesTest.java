@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.tools.JavaCompiler;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Java examples compile once the imports are added. */
+/** Java examples compile once the imports are added, or are excerpts of a file that their first line names. */
 final class JavaExamplesTest {
 
     private static final String IMPORTS = """
@@ -29,11 +30,29 @@ final class JavaExamplesTest {
             import org.springframework.context.annotation.*;
             """;
 
+    private static final String EXCERPT = "// mqtt-example/";
+
     @TempDir
     private Path classes;
 
     static List<Page.Block> examples() throws IOException {
-        return Page.blocks("java");
+        return Page.blocks("java").stream()
+                .filter(block -> !block.content().startsWith(EXCERPT))
+                .toList();
+    }
+
+    static List<Page.Block> excerpts() throws IOException {
+        return Page.blocks("java").stream()
+                .filter(block -> block.content().startsWith(EXCERPT))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("excerpts")
+    void isInItsFile(Page.Block excerpt) throws IOException {
+        String[] nameAndCode = excerpt.content().substring("// ".length()).split("\n", 2);
+        assertThat(Files.readString(Page.REPOSITORY.resolve(nameAndCode[0])))
+                .containsIgnoringWhitespaces(nameAndCode[1]);
     }
 
     @ParameterizedTest
