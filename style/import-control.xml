@@ -53,6 +53,8 @@
       <allow pkg="org.apache.rocketmq.acl.common"/>
       <!-- Of RocketMQ's listener of connections. -->
       <allow class="io.netty.channel.Channel"/>
+      <allow class="io.netty.channel.ChannelHandlerContext"/>
+      <allow class="io.netty.channel.ChannelInboundHandlerAdapter"/>
       <allow class="io.netty.channel.ChannelOption"/>
       <allow class="io.netty.handler.flush.FlushConsolidationHandler"/>
       <!-- RocketMQ's client cannot compare host names in certificates. -->

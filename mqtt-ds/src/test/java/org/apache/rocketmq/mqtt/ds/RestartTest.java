@@ -301,6 +301,9 @@ final class RestartTest {
         broker.kill();
         broker.forgetData();
         broker.start();
+        String large = "x".repeat(4_000); // not compressed
+        DefaultMQProducer service = service(broker.namesrvAddr());
+        IntStream.range(0, 20).forEach(i -> send(service, large)); // the new log is longer than the old one
 
         DataServer second = server(broker.namesrvAddr(), metadata);
         append(second, "new 0").get(60, SECONDS);
@@ -308,8 +311,8 @@ final class RestartTest {
         second.close();
         DataServer third = server(broker.namesrvAddr(), metadata);
         Subscriber back = open.add(Subscriber.resuming(filter, position, third));
-        await().atMost(60, SECONDS).until(() -> back.received().size() == 2);
-        assertThat(back.payloads()).containsExactly("new 0", "new 1");
+        await().atMost(60, SECONDS).until(() -> back.received().size() >= 22);
+        assertThat(back.payloads()).hasSize(22).containsSubsequence("new 0", "new 1");
     }
 
     private boolean hasCheckpoint() {

@@ -50,6 +50,7 @@ final class ConsumeQueueReader {
     private final long start;
     private final ShardContext context;
     private final BackendMessageHandler handler;
+    private final RecentBatches recent = new RecentBatches();
     private volatile boolean closed;
     private volatile CompletableFuture<Void> handling = CompletableFuture.completedFuture(null);
     private long offset = UNKNOWN;
@@ -111,17 +112,22 @@ final class ConsumeQueueReader {
                 throw new GatewayException(Category.RETRY, queue.broker() + " has lost part of its commit log");
             }
             againUntil = at.end();
+            recent.forgetFrom(at.offset());
             moveTo(at.offset());
         });
     }
 
-    /** If the broker lost messages from before the checkpoint, the offsets there have new ones, which must be read. */
+    /**
+     * If the broker lost messages from before the checkpoint, the offsets there have new ones, which must be read. So
+     * must the messages whose copies it may have lost.
+     */
     private CompletionStage<Found> offsetOf(long saved) {
         long changed = queue.broker().firstChangeSince(saved);
         long at = Broker.uncounted(saved);
         if (changed != Broker.NOWHERE) {
+            long copied = Math.min(at, recent.firstWithLostCopy(queue.broker()::isOfEarlierGeneration));
             return source.firstAtOrAfter(changed)
-                    .thenApply(first -> new Found(Math.min(at, first.offset()), first.end()));
+                    .thenApply(first -> new Found(Math.min(copied, first.offset()), first.end()));
         }
         return source.end()
                 .thenCompose(end -> at <= end
@@ -175,7 +181,19 @@ final class ConsumeQueueReader {
         againUntil = Math.max(againUntil, next); // if one fails, all are pulled again
         ownMessagesInARow = handled.isEmpty() ? ownMessagesInARow + messages.size() : 0;
         letsGather = ownMessagesInARow >= OWN_MESSAGES_BEFORE_PAUSES && next >= response.max();
-        return Stages.all(handled).thenRun(() -> moveTo(next)).whenComplete((all, fault) -> done.complete(null));
+        return Stages.all(handled)
+                .thenRun(() -> pass(next, !handled.isEmpty()))
+                .whenComplete((all, fault) -> done.complete(null));
+    }
+
+    private void pass(long next, boolean mayHaveCopies) {
+        if (isGenerationOver()) {
+            return; // the messages are read again, since their copies may be lost
+        }
+        if (mayHaveCopies) {
+            recent.add(offset, queue.broker().mark(), System.nanoTime());
+        }
+        moveTo(next);
     }
 
     /** Handles the messages at the same time, but those of a FIFO message group one after another. */

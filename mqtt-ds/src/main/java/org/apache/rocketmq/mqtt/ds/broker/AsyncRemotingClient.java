@@ -3,14 +3,18 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
@@ -56,6 +60,15 @@ final class AsyncRemotingClient implements AutoCloseable {
     /** Time-out of requests that a server answers at once. */
     static final long TIMEOUT_MILLIS = 3_000;
 
+    /** Time-out of {@link #callPatiently}. */
+    private static final long PATIENCE_MILLIS = 120_000;
+
+    /** An open request of {@link #callPatiently} counts as a time-out for the {@link DeadConnectionDetector} so often. */
+    private static final long OVERDUE_MILLIS = 5_000;
+
+    private static final Executor WHEN_OVERDUE =
+            CompletableFuture.delayedExecutor(OVERDUE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+
     /** Grace period after the time-out of a request; then it fails even if RocketMQ's client never completes it. */
     private static final long LOST_CALL_MILLIS = 5_000;
 
@@ -83,7 +96,7 @@ final class AsyncRemotingClient implements AutoCloseable {
         config.setClientCallbackExecutorThreads(1);
         config.setScanAvailableNameSrv(false);
         config.setUseTLS(access.tls().isOn());
-        ConnectionCloseListener listener = new ConnectionCloseListener(closed);
+        ConnectionListener listener = new ConnectionListener(closed, deadConnections);
         if (access.tls().isOn()) {
             access.tls().configureClient();
             this.client = new TlsRemotingClient(config, listener, access.tls());
@@ -124,6 +137,26 @@ final class AsyncRemotingClient implements AutoCloseable {
         return call(address, code, header, null, TIMEOUT_MILLIS);
     }
 
+    /**
+     * Waits for the answer as long as the connection lives, for up to two minutes. A slow broker works on a request also
+     * after its time-out, so that repeating it would only add to the load.
+     */
+    CompletionStage<RemotingCommand> callPatiently(String address, int code, @Nullable CommandCustomHeader header) {
+        AtomicBoolean isOpen = new AtomicBoolean(true); // so that the timer does not keep the response in memory
+        watch(address, isOpen);
+        return call(address, code, header, null, PATIENCE_MILLIS).whenComplete((response, fault) -> isOpen.set(false));
+    }
+
+    private void watch(String address, AtomicBoolean isOpen) {
+        long sinceNanos = System.nanoTime();
+        WHEN_OVERDUE.execute(() -> {
+            if (isOpen.get() && !isClosed) {
+                reconnectIfDead(address, sinceNanos);
+                watch(address, isOpen);
+            }
+        });
+    }
+
     /** Fails with RETRY if there is no response. The address is null for a name server, and empty if not known. */
     CompletionStage<RemotingCommand> call(
             @Nullable String address,
@@ -145,7 +178,11 @@ final class AsyncRemotingClient implements AutoCloseable {
         long lostNanos = sentNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + LOST_CALL_MILLIS);
         return lost.watch(client.invoke(address, request, timeoutMillis), lostNanos)
                 .handle((response, fault) -> {
-                    reconnectIfDead(server, fault, sentNanos);
+                    if (fault == null) {
+                        deadConnections.answered(server);
+                    } else if (isTimeout(fault)) {
+                        reconnectIfDead(server, sentNanos);
+                    }
                     if (fault != null || response == null) {
                         Throwable cause = fault == null ? new IllegalStateException("no answer") : fault;
                         throw new GatewayException(Category.RETRY, describe(server, code, cause), cause);
@@ -161,10 +198,8 @@ final class AsyncRemotingClient implements AutoCloseable {
                 : "no answer from " + server + " to request " + code + ": " + GatewayException.plainText(cause);
     }
 
-    private void reconnectIfDead(String server, @Nullable Throwable fault, long sentNanos) {
-        if (fault == null) {
-            deadConnections.answered(server);
-        } else if (isTimeout(fault) && deadConnections.timedOut(server, sentNanos, System.nanoTime())) {
+    private void reconnectIfDead(String server, long sentNanos) {
+        if (deadConnections.timedOut(server, sentNanos, System.nanoTime())) {
             LOG.warn("{} does not answer, reconnecting", server);
             List<String> addresses = server.equals(NAME_SERVER) ? nameServers : List.of(server);
             addresses.forEach(closed);
@@ -195,6 +230,12 @@ final class AsyncRemotingClient implements AutoCloseable {
     static boolean isDisconnected(Throwable fault) {
         Throwable cause = causeOf(fault);
         return cause instanceof RemotingConnectException || cause instanceof RemotingSendRequestException;
+    }
+
+    /** Whether a request failed because its answer did not come in time. */
+    static boolean timedOut(Throwable fault) {
+        Throwable cause = causeOf(fault);
+        return cause != null && isTimeout(cause);
     }
 
     private static @Nullable Throwable causeOf(Throwable fault) {
@@ -241,15 +282,23 @@ final class AsyncRemotingClient implements AutoCloseable {
     }
 
     /**
-     * Reports closed connections. Also makes a close discard unsent data: the operating system would keep sending it
+     * Reports closed connections and signs of life. Also makes a close discard unsent data: the operating system would keep sending it
      * for minutes, although the messages were sent again on another connection.
      */
-    private record ConnectionCloseListener(Consumer<String> closed) implements ChannelEventListener {
+    private record ConnectionListener(Consumer<String> closed, DeadConnectionDetector deadConnections)
+            implements ChannelEventListener {
 
         @Override
         public void onChannelConnect(String address, Channel channel) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.pipeline().addFirst(new FlushConsolidationHandler(MOST_WRITTEN_TOGETHER, true));
+            channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object data) {
+                    deadConnections.answered(address); // RocketMQ's client drops late answers without a word
+                    context.fireChannelRead(data);
+                }
+            });
         }
 
         @Override

@@ -35,6 +35,8 @@ public final class Broker {
 
     final AtomicValue<Outage> outage = new AtomicValue<>(Outage.NONE);
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
+    final LogDoubts doubts = new LogDoubts();
+    volatile LogEndRequest logEndRequest = LogEndRequest.RUNTIME_INFO;
 
     private final String name;
     private final long lastRunMark;
@@ -43,7 +45,6 @@ public final class Broker {
     private final RequestQueue referenceReads = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
-    private volatile boolean suspect;
     private volatile boolean changesOrder;
     private volatile boolean isForgotten;
     private volatile @Nullable BrokerProgress progress;
@@ -61,7 +62,9 @@ public final class Broker {
         this.servers = new AtomicValue<>(new BrokerServers(address));
         this.commitLog = new AtomicValue<>(stored == null ? CommitLogState.UNKNOWN : stored);
         this.lastRunMark = stored == null ? -1 : stored.mark();
-        this.suspect = stored != null;
+        if (stored != null) {
+            doubts.wasAway();
+        }
     }
 
     public String name() {
@@ -75,7 +78,7 @@ public final class Broker {
 
     void moveTo(String newAddress) {
         servers.update(now -> now.withMaster(newAddress));
-        suspect = true;
+        wasAway();
     }
 
     void listed(Map<Long, String> addresses, boolean masterAnswers) {
@@ -181,7 +184,7 @@ public final class Broker {
     /** Whether the broker stores the messages of one connection in the order in which they were sent. */
     public boolean keepsOrder() {
         // Sends before the first mark wait for it, and then leave in any order.
-        return capabilities().sends().keepsOrder() && hasFirstMark() && !suspect && !changesOrder;
+        return capabilities().sends().keepsOrder() && hasFirstMark() && !isSuspect() && !changesOrder;
     }
 
     /** The broker stored a message before one that was sent earlier: its configuration changed after its start. */
@@ -216,11 +219,11 @@ public final class Broker {
 
     /** Whether the broker may have lost messages: it was unreachable since it last reported the end of its log. */
     boolean isSuspect() {
-        return suspect;
+        return doubts.isAny();
     }
 
     void wasAway() {
-        suspect = true;
+        doubts.wasAway();
     }
 
     /** What the broker last reported; null if it has not since the gateway started. */
@@ -259,39 +262,37 @@ public final class Broker {
         return now.firstMark() < 0 ? null : now;
     }
 
+    CommitLogState logState() {
+        return commitLog.get();
+    }
+
     /** Takes over the state that another gateway stored. Returns whether that started a new log generation. */
     boolean adopt(CommitLogState stored) {
-        CommitLogState before = commitLog.update(now -> now.adopt(stored));
-        if (before.mark() < 0) {
-            suspect = true;
-            return false;
+        boolean hasOwnKnowledge = progress != null;
+        CommitLogState before =
+                commitLog.update(now -> !hasOwnKnowledge && !stored.term().equals(now.term()) && stored.isNewerThan(now)
+                        ? stored
+                        : now.adopt(stored));
+        if (before.mark() < 0 || !before.term().equals(commitLog.get().term())) {
+            wasAway();
         }
-        return stored.generation() > before.generation();
+        return before.mark() >= 0 && stored.generation() > before.generation();
     }
 
-    /** The broker reported the end of its log: see {@link CommitLogState#endingAt}. True if messages are lost. */
-    boolean endsAt(long commitLogOffset, long markBefore) {
-        CommitLogState before = commitLog.update(now -> now.endingAt(commitLogOffset, markBefore));
-        suspect = false;
-        boolean isLoss = before.positionOf(commitLogOffset) < markBefore;
-        if (isLoss) {
-            LOG.warn(
-                    "broker={} has lost part of its commit log: it ends at {} (expected: at {} or later)",
-                    this,
-                    commitLogOffset,
-                    CommitLogState.offsetOf(markBefore));
-        }
-        return isLoss;
+    /** Starts the log generation of this state. False if it is not a new one. */
+    boolean begin(CommitLogState next) {
+        CommitLogState before = commitLog.update(now -> next.generation() > now.generation() ? next : now);
+        return next.generation() > before.generation();
     }
 
-    @Nullable
-    CommitLogState lossAt(long commitLogOffset, long markBefore) {
-        return commitLog.get().lossAt(commitLogOffset, markBefore);
+    /** The log of this master was checked. */
+    void enter(MasterTerm term) {
+        commitLog.update(now -> now.inTerm(term, System.currentTimeMillis()));
     }
 
-    @Nullable
-    CommitLogState firstAt(long commitLogOffset) {
-        return commitLog.get().firstAt(commitLogOffset);
+    /** The master reported the end of its log, and has lost no messages of the present generation. */
+    void reaches(long commitLogOffset) {
+        commitLog.update(now -> now.reaching(commitLogOffset, System.currentTimeMillis()));
     }
 
     /** The log position after all messages known to be stored; -1 if the broker never reported the end of its log. */
@@ -315,9 +316,10 @@ public final class Broker {
         return lastRunMark;
     }
 
+    /** Raises the mark, unless the message may be from a master whose log has yet to be compared with the mark. */
     public void sawMessageAt(long position) {
-        if (position >= commitLog.get().mark()) {
-            commitLog.update(now -> now.withMessageAt(position));
+        if (position >= commitLog.get().mark() && !isSuspect()) {
+            commitLog.update(now -> now.withMessageAt(position, System.currentTimeMillis()));
         }
     }
 
@@ -354,7 +356,7 @@ public final class Broker {
 
     /**
      * The log position from which on a consume queue has changed since an offset was {@link #counted}: {@link #NOWHERE}
-     * if nothing was lost, 0 after several losses. Throws RETRY if this node does not know the offset's generation yet.
+     * if nothing was lost, 0 after very many losses. Throws RETRY if this node does not know the offset's generation yet.
      */
     public long firstChangeSince(long counted) {
         CommitLogState now = commitLog.get();
@@ -362,7 +364,7 @@ public final class Broker {
         if (losses < 0) {
             throw new GatewayException(Category.RETRY, this + ": another node knows a later log generation");
         }
-        return losses == 0 ? NOWHERE : losses == 1 ? now.positionOf(now.start()) : 0;
+        return losses == 0 ? NOWHERE : now.firstChangeIn(losses);
     }
 
     @Override

@@ -1,51 +1,108 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.remoting.CommandCustomHeader;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicConfigRequestHeader;
 import org.apache.rocketmq.remoting.protocol.statictopic.TopicConfigAndQueueMapping;
+import org.jspecify.annotations.Nullable;
 
 /** Requests to brokers about themselves, their topics and their queues. */
 public final class BrokerAdmin {
 
     private final BrokerConnections connections;
+    private final Map<String, CompletableFuture<?>> lastProbes = new ConcurrentHashMap<>(); // by address
 
     BrokerAdmin(BrokerConnections connections) {
         this.connections = connections;
     }
 
-    /** Completes if the broker answers on the connection for sends. */
+    /** Completes if the broker answers on the connection for sends, with any code. Joins a probe that is still open. */
     CompletionStage<?> probe(Broker broker) {
-        return connections.sends.call(broker.address(), RequestCode.GET_BROKER_RUNTIME_INFO, null);
+        int code = broker.logEndRequest == LogEndRequest.RUNTIME_INFO
+                ? RequestCode.GET_BROKER_RUNTIME_INFO
+                : RequestCode.GET_BROKER_HA_STATUS;
+        CompletableFuture<?> probe = lastProbes.compute(
+                broker.address(),
+                (address, last) -> last != null && !last.isDone()
+                        ? last
+                        : connections.sends.callPatiently(address, code, null).toCompletableFuture());
+        return probe.copy().orTimeout(AsyncRemotingClient.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Calls the master: see {@link AsyncRemotingClient#callPatiently}. Fails if the broker is too busy. */
+    CompletionStage<RemotingCommand> askPatiently(Broker broker, int code, @Nullable CommandCustomHeader header) {
+        String address = broker.address();
+        return connections
+                .pulls
+                .callPatiently(address, code, header)
+                .whenComplete((response, fault) -> {
+                    if (fault != null && address.equals(broker.address())) {
+                        connections.unavailable.failed(broker, fault);
+                    }
+                })
+                .thenApply(response -> {
+                    if (response.getCode() == ResponseCode.SYSTEM_BUSY) {
+                        throw AsyncRemotingClient.refusal("request " + code + " to " + broker, response);
+                    }
+                    return response;
+                });
     }
 
     CompletionStage<Map<String, String>> runtimeInfo(Broker broker) {
-        return connections
-                .callMaster(connections.pulls, broker, RequestCode.GET_BROKER_RUNTIME_INFO, null)
+        return askPatiently(broker, RequestCode.GET_BROKER_RUNTIME_INFO, null)
                 .thenApply(response -> runtimeInfo(broker, response));
     }
 
-    /**
-     * The offset at which the master's log ends. A broker of RocketMQ 5 answers much faster than for
-     * {@link #runtimeInfo}, for which it reads its whole timer wheel of 38 MB.
-     */
-    CompletionStage<Long> logEnd(Broker broker) {
-        return connections
-                .callMaster(connections.pulls, broker, RequestCode.GET_BROKER_HA_STATUS, null)
-                .thenApply(response -> AsyncRemotingClient.body("log end of " + broker, response, HARuntimeInfo.class)
-                        .getMasterCommitLogMaxOffset());
+    /** Empty if the broker has none or does not tell it: see {@link LogEndRequest}. */
+    CompletionStage<Optional<HARuntimeInfo>> replicationStatus(Broker broker) {
+        return askPatiently(broker, RequestCode.GET_BROKER_HA_STATUS, null)
+                .thenApply(response -> bodyIfAny(response, HARuntimeInfo.class));
+    }
+
+    /** The terms of the masters in controller mode, with the offsets at which they begin; empty if not told. */
+    CompletionStage<List<EpochEntry>> epochs(Broker broker) {
+        return askPatiently(broker, RequestCode.GET_BROKER_EPOCH_CACHE, null)
+                .thenApply(response -> bodyIfAny(response, EpochEntryCache.class)
+                        .map(EpochEntryCache::getEpochList)
+                        .orElse(List.of()));
+    }
+
+    /** Empty if the broker does not tell them. Fails with RETRY if the server is not the master at present. */
+    CompletionStage<Map<String, String>> settingsOfMaster(Broker broker) {
+        return askPatiently(broker, RequestCode.GET_BROKER_CONFIG, null).thenApply(response -> {
+            Map<String, String> settings = BrokerFactsCalls.configuration(response);
+            String id = settings.getOrDefault("brokerId", "0");
+            if (!id.equals("0")) {
+                throw new GatewayException(Category.RETRY, broker + " has brokerId=" + id + " (expected: 0, a master)");
+            }
+            return settings;
+        });
+    }
+
+    private static <T> Optional<T> bodyIfAny(RemotingCommand response, Class<T> type) {
+        return AsyncRemotingClient.isSuccess(response) && response.getBody() != null
+                ? Optional.of(RemotingSerializable.decode(response.getBody(), type))
+                : Optional.empty();
     }
 
     private static Map<String, String> runtimeInfo(Broker broker, RemotingCommand response) {

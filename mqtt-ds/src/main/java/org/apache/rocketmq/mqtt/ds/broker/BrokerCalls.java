@@ -29,7 +29,7 @@ public final class BrokerCalls {
     /** Added to the time-out of held pulls: brokers check them only every five seconds. */
     static final long HELD_PULL_GRACE_MILLIS = 8_000;
 
-    private final BrokerConnections connections;
+    final BrokerConnections connections;
     private final BrokerAdmin admin;
     private final KeyIndex keys;
     private final ReplyCalls replies;

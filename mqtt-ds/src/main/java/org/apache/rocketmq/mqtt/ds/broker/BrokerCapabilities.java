@@ -32,7 +32,7 @@ public record BrokerCapabilities(
                 SendSupport.of(facts));
     }
 
-    /** Whether the broker may answer {@link BrokerAdmin#logEnd}. */
+    /** Whether the broker may tell its replication status. */
     boolean tellsLogEnd() {
         return BrokerVersion.parse(version)
                 .filter(known -> !known.isBefore(5, 0, 0))

@@ -86,7 +86,9 @@ final class BrokerConnections {
     /** Completes with a response of the master after trying to check its log, if that is necessary. */
     <T> CompletionStage<T> checkLog(Broker broker, CompletionStage<T> answer) {
         return answer.whenComplete((value, fault) -> {
-                    if (fault != null && !GatewayException.of(fault).isRemoteRefusal()) {
+                    if (fault != null && AsyncRemotingClient.timedOut(fault)) {
+                        broker.doubts.wasSilent();
+                    } else if (fault != null && !GatewayException.of(fault).isRemoteRefusal()) {
                         broker.wasAway();
                     }
                 })

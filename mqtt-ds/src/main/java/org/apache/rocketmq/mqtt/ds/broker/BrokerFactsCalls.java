@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
@@ -21,18 +22,28 @@ record BrokerFactsCalls(AsyncRemotingClient client) {
 
     /** @return without the facts whose request is rejected; fails with RETRY if the server does not answer */
     CompletionStage<BrokerFacts> ask(BrokerFacts.Server server) {
+        return ask(
+                server,
+                client.call(server.address(), RequestCode.GET_BROKER_RUNTIME_INFO, null)
+                        .thenApply(BrokerFactsCalls::version));
+    }
+
+    /** Saves the costly request for the version. */
+    CompletionStage<BrokerFacts> ask(BrokerFacts.Server server, String version) {
+        return ask(server, CompletableFuture.completedStage(version));
+    }
+
+    private CompletionStage<BrokerFacts> ask(BrokerFacts.Server server, CompletionStage<String> version) {
         String address = server.address();
-        CompletionStage<RemotingCommand> runtimeInfo = client.call(address, RequestCode.GET_BROKER_RUNTIME_INFO, null);
         CompletionStage<RemotingCommand> settings = client.call(address, RequestCode.GET_BROKER_CONFIG, null);
         CompletionStage<RemotingCommand> pull = client.call(
                 address, RequestCode.PULL_MESSAGE, RequestHeaders.pull(EMPTY_QUEUE, 0, PullFilter.ALL, 0, 1, 0));
-        return runtimeInfo.thenCompose(info ->
-                settings.thenCombine(pull, (configuration, pulled) -> facts(server, info, configuration, pulled)));
+        return version.thenCompose(known ->
+                settings.thenCombine(pull, (configuration, pulled) -> facts(server, known, configuration, pulled)));
     }
 
     private static BrokerFacts facts(
-            BrokerFacts.Server server, RemotingCommand info, RemotingCommand configuration, RemotingCommand pulled) {
-        String version = version(info);
+            BrokerFacts.Server server, String version, RemotingCommand configuration, RemotingCommand pulled) {
         LightQueuePull pull = pullResult(version, pulled);
         String refusal = pull == LightQueuePull.FORBIDDEN
                 ? refusal("light queues", pulled)
@@ -42,9 +53,8 @@ record BrokerFactsCalls(AsyncRemotingClient client) {
 
     private static String version(RemotingCommand runtimeInfo) {
         return AsyncRemotingClient.isSuccess(runtimeInfo) && runtimeInfo.getBody() != null
-                ? RemotingSerializable.decode(runtimeInfo.getBody(), KVTable.class)
-                        .getTable()
-                        .getOrDefault("brokerVersionDesc", "")
+                ? BrokerProgress.version(RemotingSerializable.decode(runtimeInfo.getBody(), KVTable.class)
+                        .getTable())
                 : "";
     }
 

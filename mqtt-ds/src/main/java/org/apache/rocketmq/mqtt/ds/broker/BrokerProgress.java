@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +20,8 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
 
     private static final String UNITS = "KMGTPE";
     private static final Pattern SIZE = Pattern.compile("(\\d+(?:[.,]\\d+)?) ([" + UNITS + "]?)i?B");
+    private static final Pattern UPTIME =
+            Pattern.compile("(\\d[^d]*) days, (\\d+) hours, (\\d+) minutes, (\\d+) seconds");
     private static final double ROUNDING = 0.05;
 
     /** With {@code indexesAfterFlush}, {@code dispatchBehindBytes} starts at the last flushed message. */
@@ -38,6 +41,34 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
     /** Start time of the broker by its clock; 0 if unknown. */
     static long bootMillis(Map<String, String> figures) {
         return number(figures, "bootTimestamp");
+    }
+
+    /** The end of the commit log; -1 if unknown. */
+    static long logEnd(Map<String, String> figures) {
+        return Long.parseLong(figures.getOrDefault(LOG_END, "-1"));
+    }
+
+    /** The bytes that the broker has added to its commit log since its start; -1 if unknown. */
+    static long storedBytes(Map<String, String> figures) {
+        return figures.containsKey("putMessageSizeTotal") ? number(figures, "putMessageSizeTotal") : -1;
+    }
+
+    /** How long the broker has run, in whole seconds. If it does not tell, the clocks are assumed to agree. */
+    static long uptimeMillis(Map<String, String> figures) {
+        Matcher parts = UPTIME.matcher(figures.getOrDefault("runtime", ""));
+        if (!parts.find()) {
+            return System.currentTimeMillis() - bootMillis(figures);
+        }
+        return Duration.ofDays(Long.parseLong(parts.group(1).replaceAll("\\D", "")))
+                .plusHours(Long.parseLong(parts.group(2)))
+                .plusMinutes(Long.parseLong(parts.group(3)))
+                .plusSeconds(Long.parseLong(parts.group(4)))
+                .toMillis();
+    }
+
+    /** Such as {@code V5_3_2}; empty if unknown. */
+    static String version(Map<String, String> figures) {
+        return figures.getOrDefault("brokerVersionDesc", "");
     }
 
     /** The largest size that a rounded text such as {@code 1.5 KiB} can stand for; 0 if it is not a size. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
@@ -17,13 +18,19 @@ import org.slf4j.LoggerFactory;
 final class CapabilityPoller {
 
     private static final Logger LOG = LoggerFactory.getLogger(CapabilityPoller.class);
-    private static final long INTERVAL_NANOS = 60_000_000_000L;
+    private static final long INTERVAL_MILLIS = 60_000;
+    private static final Backoff RETRIES = new Backoff(2_000, INTERVAL_MILLIS);
 
     private final BrokerFactsCalls calls;
     private final Map<Broker, Poll> polls = new ConcurrentHashMap<>();
 
-    /** The last request to a broker, and when the broker started by its clock. */
-    private record Poll(long bootMillis, long atNanos) {}
+    /** What a broker told at its start, and when it is asked next. */
+    private record Poll(long bootMillis, String version, long dueNanos, int failures) {
+
+        Poll after(long pauseMillis, int failuresInARow) {
+            return new Poll(bootMillis, version, System.nanoTime() + pauseMillis * 1_000_000, failuresInARow);
+        }
+    }
 
     CapabilityPoller(BrokerFactsCalls calls) {
         this.calls = calls;
@@ -35,28 +42,29 @@ final class CapabilityPoller {
         Poll last = polls.get(broker);
         return bootMillis == (last == null ? 0 : last.bootMillis())
                 ? CompletableFuture.completedStage(null)
-                : ask(broker, bootMillis);
+                : ask(broker, new Poll(bootMillis, BrokerProgress.version(runtimeInfo), 0, 0));
     }
 
     void repeat(Collection<Broker> brokers) {
         for (Broker broker : brokers) {
             Poll last = polls.get(broker);
-            if (last != null && System.nanoTime() - last.atNanos() > INTERVAL_NANOS) {
-                CompletionStage<Void> unused = ask(broker, last.bootMillis());
+            if (last != null && System.nanoTime() - last.dueNanos() > 0) {
+                CompletionStage<Void> unused = ask(broker, last);
             }
         }
     }
 
-    private CompletionStage<Void> ask(Broker broker, long bootMillis) {
-        polls.put(broker, new Poll(bootMillis, System.nanoTime()));
+    private CompletionStage<Void> ask(Broker broker, Poll last) {
+        Poll next = last.after(INTERVAL_MILLIS, 0);
+        polls.put(broker, next);
         Server master = new Server("", broker.name(), MixAll.MASTER_ID, broker.address());
-        return calls.ask(master).handle((facts, fault) -> {
+        return calls.ask(master, last.version()).handle((facts, fault) -> {
             if (fault == null) {
                 BrokerCapabilities now = BrokerCapabilities.of(facts);
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());
-                polls.put(broker, new Poll(bootMillis, System.nanoTime() - INTERVAL_NANOS)); // repeat at once
+                polls.replace(broker, next, last.after(RETRIES.pauseMillis(last.failures()), last.failures() + 1));
             }
             return null;
         });

@@ -66,18 +66,18 @@ public final class Cluster implements AutoCloseable {
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls.admin());
         createdTopics = new CreatedTopics(bookmarks);
-        commitLogs = new CommitLogTracker(calls, brokers, scheduler, store, unavailable, () -> listener);
+        commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
     }
 
     /** A method, since the tracker is created after the classes that call it. */
     private CompletionStage<Void> ask(Broker broker) {
-        return commitLogs.refresh(broker);
+        return commitLogs.refreshMark(broker);
     }
 
     /** Uses both connections to the broker, since either can be interrupted. */
     private CompletionStage<?> probe(Broker broker) {
-        CompletionStage<Void> unused = commitLogs.refresh(broker);
+        CompletionStage<Void> unused = commitLogs.refreshMark(broker);
         return calls.admin().probe(broker);
     }
 
@@ -91,8 +91,19 @@ public final class Cluster implements AutoCloseable {
         brokersAt(address).forEach(Broker::wasAway);
     }
 
+    /** A connection reports an IP address, so an unknown one may belong to any master that is listed by host name. */
     private Stream<Broker> brokersAt(String address) {
-        return brokers.all().stream().filter(broker -> broker.address().equals(address));
+        List<Broker> found = brokers.all().stream()
+                .filter(broker -> broker.address().equals(address))
+                .toList();
+        String port = address.substring(address.lastIndexOf(':') + 1);
+        return found.isEmpty()
+                ? brokers.all().stream().filter(broker -> isHostName(broker.address(), port))
+                : found.stream();
+    }
+
+    private static boolean isHostName(String address, String port) {
+        return address.endsWith(":" + port) && address.chars().anyMatch(Character::isLetter);
     }
 
     /** Completes when the brokers are known. Until then, the name server is asked repeatedly. */
@@ -148,7 +159,7 @@ public final class Cluster implements AutoCloseable {
                             calls.capabilities.repeat(masters());
                             return commitLogs
                                     .adopt(brokers.all())
-                                    .thenCompose(adopted -> commitLogs.refreshAll())
+                                    .thenCompose(adopted -> commitLogs.poll())
                                     .thenAccept(marks -> returned.forEach(broker -> listener.onAvailable(broker)));
                         }));
     }

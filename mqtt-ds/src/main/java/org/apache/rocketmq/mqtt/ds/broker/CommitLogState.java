@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,16 +12,26 @@ import org.jspecify.annotations.Nullable;
  * messages then get the offsets of lost ones. To keep the order, each loss starts a new <em>log generation</em>, and a
  * <em>log position</em> consists of the generation and the offset.
  *
- * @param start offset at which the generation starts; messages before it keep the positions of the generation before
+ * @param starts offsets at which this generation and those before it start, the latest first. Messages that survive a
+ *     loss keep their positions
  * @param mark position after all messages known to be stored; -1 if unknown
  * @param firstMark the mark when the broker first reported the end of its log; -1 if it has not yet
+ * @param term of the master whose log reaches the mark
+ * @param markedMillis when the mark or the term last changed, by the clock of a gateway
  */
-record CommitLogState(long generation, long start, long mark, long firstMark) {
+record CommitLogState(
+        long generation, List<Long> starts, long mark, long firstMark, MasterTerm term, long markedMillis) {
 
-    static final CommitLogState UNKNOWN = new CommitLogState(0, 0, -1, -1);
+    static final CommitLogState UNKNOWN = new CommitLogState(0, List.of(0L), -1, -1, MasterTerm.UNKNOWN, 0);
+
+    /** Messages that survive more losses than this get new positions, and are delivered again. */
+    static final int MAX_STARTS = 64;
 
     /** The lower bits of a position hold the offset: up to a petabyte of commit log. */
     private static final int OFFSET_BITS = 50;
+
+    /** Half of the generations that fit into a position. */
+    private static final long MANY_GENERATIONS = 1L << (Long.SIZE - OFFSET_BITS - 2);
 
     /** An offset combined with the number of a generation. */
     static long combine(long generation, long offset) {
@@ -35,46 +47,95 @@ record CommitLogState(long generation, long start, long mark, long firstMark) {
     }
 
     long positionOf(long offset) {
-        return combine(offset >= start ? generation : generation - 1, offset);
+        int earlier = 0;
+        while (earlier < starts.size() && offset < starts.get(earlier)) {
+            earlier++;
+        }
+        return combine(generation - earlier, offset);
+    }
+
+    /** The position from which on the log has changed in the last losses; 0 if they are too many to know. */
+    long firstChangeIn(long losses) {
+        return losses > starts.size()
+                ? 0
+                : positionOf(starts.stream().limit(losses).min(Long::compare).orElseThrow());
+    }
+
+    /** Whether a generation may start although no loss is certain. */
+    boolean hasSpareGenerations() {
+        return generation < MANY_GENERATIONS;
     }
 
     /** A message at this position is stored. */
-    CommitLogState withMessageAt(long position) {
-        return position < mark ? this : new CommitLogState(generation, start, position + 1, firstMark);
+    CommitLogState withMessageAt(long position, long nowMillis) {
+        return position < mark
+                ? this
+                : new CommitLogState(generation, starts, position + 1, firstMark, term, later(nowMillis));
     }
 
-    /** The broker reported that its log ends here. If that is before {@code markBefore}, messages are lost. */
-    CommitLogState endingAt(long offset, long markBefore) {
-        CommitLogState loss = lossAt(offset, markBefore);
-        CommitLogState now = loss == null ? this : loss;
-        long end = Math.max(now.mark, now.positionOf(offset));
-        return new CommitLogState(now.generation, now.start, end, firstMark < 0 ? end : firstMark);
+    CommitLogState inTerm(MasterTerm next, long nowMillis) {
+        return next.equals(term)
+                ? this
+                : new CommitLogState(generation, starts, mark, firstMark, next, later(nowMillis) + 1);
     }
 
-    /** The next generation if the log ends before the given mark; null if no message is lost. */
+    /** Never goes back, although the clocks of gateways differ. */
+    private long later(long nowMillis) {
+        return Math.max(markedMillis, nowMillis);
+    }
+
+    /** The broker reported that its log ends here. The mark never goes back. */
+    CommitLogState reaching(long offset, long nowMillis) {
+        long end = Math.max(mark, positionOf(offset));
+        return new CommitLogState(
+                generation,
+                starts,
+                end,
+                firstMark < 0 ? end : firstMark,
+                term,
+                end == mark ? markedMillis : later(nowMillis));
+    }
+
+    /** The next generation if the log ends before the given mark, and no more is known; null if it does not. */
     @Nullable
-    CommitLogState lossAt(long offset, long markBefore) {
+    CommitLogState lossAt(long offset, long markBefore, long nowMillis) {
         if (positionOf(offset) >= markBefore) {
             return null;
         }
         // With less than half of the log left, the broker has an empty store with new messages. Otherwise the end of
         // the log is missing, and the messages before it are the known ones.
         boolean isNewStore = offset < offsetOf(markBefore) / 2;
-        long next = generation + 1;
-        return new CommitLogState(next, isNewStore ? 0 : offset, combine(next, offset), firstMark);
+        return nextGeneration(isNewStore ? 0 : offset, offset, nowMillis);
+    }
+
+    /** The log has other messages than before from the offset {@code start} to its {@code end}. */
+    CommitLogState nextGeneration(long start, long end, long nowMillis) {
+        List<Long> all = Stream.concat(Stream.of(start), starts.stream())
+                .limit(MAX_STARTS)
+                .toList();
+        return new CommitLogState(generation + 1, all, combine(generation + 1, end), firstMark, term, later(nowMillis));
     }
 
     /** The state to store before the first mark is used; null if there is a first mark. */
     @Nullable
-    CommitLogState firstAt(long offset) {
-        if (firstMark >= 0) {
-            return null;
-        }
-        long first = Math.max(mark, positionOf(offset));
-        return new CommitLogState(generation, start, first, first);
+    CommitLogState firstAt(long offset, long nowMillis) {
+        return firstMark >= 0 ? null : reaching(offset, nowMillis);
     }
 
-    /** Combines this state with the one that another gateway stored: the later generation, or else the higher mark. */
+    /** Whether this state should replace a stored one. */
+    boolean isNewerThan(CommitLogState stored) {
+        if (generation != stored.generation) {
+            return generation > stored.generation;
+        }
+        return mark == stored.mark
+                ? !term.equals(stored.term) && markedMillis > stored.markedMillis
+                : mark > stored.mark;
+    }
+
+    /**
+     * Combines this state with the one that another gateway stored: the later generation, or else the higher mark. A
+     * mark of another term is ignored: it would look like lost messages when this gateway meets the new master.
+     */
     CommitLogState adopt(CommitLogState stored) {
         if (mark < 0) {
             return stored;
@@ -82,10 +143,14 @@ record CommitLogState(long generation, long start, long mark, long firstMark) {
         if (stored.generation < generation) {
             return this;
         }
+        CommitLogState latest =
+                stored.generation > generation || (stored.term.equals(term) && stored.mark > mark) ? stored : this;
         return new CommitLogState(
                 stored.generation,
-                stored.start,
-                stored.generation > generation ? stored.mark : Math.max(mark, stored.mark),
-                firstMark < 0 ? stored.firstMark : Math.min(firstMark, stored.firstMark));
+                stored.starts,
+                latest.mark,
+                firstMark < 0 ? stored.firstMark : Math.min(firstMark, stored.firstMark),
+                latest.term,
+                latest.markedMillis);
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.ABSENT;
+import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.PREFIX;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,28 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link CommitLogState} of each broker in the metadata, as four bookmarks, since sessions with log
+ * Stores the {@link CommitLogState} of each broker in the metadata, since sessions with log
  * positions move between nodes. Only one node can start a log generation: the write succeeds only if the generation
  * before is the stored one. Thread-safe.
  */
 final class CommitLogStateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitLogStateStore.class);
-    private static final String PREFIX = "broker/";
-    private static final String GENERATION = "/era";
-    private static final String START = "/start";
-    private static final String MARK = "/mark";
-    private static final String FIRST_MARK = "/first";
-
-    /** Exists while a broker is removed for good. */
-    private static final String REMOVED = "/removed";
-
-    /** The expected value of a bookmark that does not exist. */
-    private static final long ABSENT = -1;
 
     private final Bookmarks bookmarks;
     private final Map<String, CommitLogState> stored = new ConcurrentHashMap<>(); // as last read or written
     private final Set<String> removed = ConcurrentHashMap.newKeySet(); // as loaded or last written by this node
+    private final Map<String, Long> lastMarks = new ConcurrentHashMap<>(); // as loaded, until the broker answers
     private volatile boolean hadEarlierRun;
 
     CommitLogStateStore(Bookmarks bookmarks) {
@@ -49,44 +42,34 @@ final class CommitLogStateStore {
     CompletionStage<Void> load() {
         return read(PREFIX).thenAccept(found -> {
             hadEarlierRun = !stored.isEmpty();
-            stored.keySet().stream()
-                    .filter(name -> found.containsKey(PREFIX + name + REMOVED))
-                    .forEach(removed::add);
+            for (String name : stored.keySet()) {
+                CommitLogBookmarks keys = new CommitLogBookmarks(name);
+                if (found.containsKey(keys.removedKey())) {
+                    removed.add(name);
+                }
+                Long lastMark = found.get(keys.lastMarkKey());
+                if (lastMark != null) {
+                    lastMarks.put(name, lastMark);
+                }
+            }
         });
     }
 
     private CompletionStage<Map<String, Long>> read(String prefix) {
         return bookmarks.load(prefix).thenApply(found -> {
-            for (String key : found.keySet()) {
-                if (key.endsWith(GENERATION)) {
-                    String name = key.substring(PREFIX.length(), key.length() - GENERATION.length());
-                    CommitLogState state = state(name, found);
-                    if (state != null) {
-                        stored.merge(
-                                name, state, (known, read) -> read.generation() < known.generation() ? known : read);
-                    }
+            for (String name : CommitLogBookmarks.brokersIn(found)) {
+                CommitLogState state = new CommitLogBookmarks(name).read(found);
+                if (state != null) {
+                    stored.merge(name, state, (known, read) -> read.generation() < known.generation() ? known : read);
                 }
             }
             return found;
         });
     }
 
-    private static @Nullable CommitLogState state(String broker, Map<String, Long> found) {
-        Long generation = found.get(PREFIX + broker + GENERATION);
-        Long start = found.get(PREFIX + broker + START);
-        Long mark = found.get(PREFIX + broker + MARK);
-        Long first = found.get(PREFIX + broker + FIRST_MARK);
-        return generation == null || start == null || mark == null || first == null
-                ? null
-                : new CommitLogState(generation, start, mark, first);
-    }
-
-    private static Map<String, Long> bookmarks(String broker, CommitLogState state) {
-        return Map.of(
-                PREFIX + broker + GENERATION, state.generation(),
-                PREFIX + broker + START, state.start(),
-                PREFIX + broker + MARK, state.mark(),
-                PREFIX + broker + FIRST_MARK, state.firstMark());
+    /** Whether a gateway stopped in order at this mark. After a crash, sessions may have read beyond the stored one. */
+    boolean isLastMark(String broker, long mark) {
+        return Long.valueOf(mark).equals(lastMarks.get(broker));
     }
 
     boolean hadEarlierRun() {
@@ -115,14 +98,14 @@ final class CommitLogStateStore {
         return read(prefix).thenApply(found -> {
             List<Broker> withLoss = new ArrayList<>();
             for (Broker broker : brokers) {
-                if (!broker.isListed() && found.containsKey(PREFIX + broker.name() + REMOVED)) {
+                if (!broker.isListed() && found.containsKey(new CommitLogBookmarks(broker.name()).removedKey())) {
                     broker.forget(); // this node may have missed the operator's request
                     removed.add(broker.name());
                 }
                 CommitLogState state = stored.get(broker.name());
                 if (state != null && broker.adopt(state)) {
                     LOG.warn(
-                            "broker={} has lost part of its commit log, as another node found: log generation {}",
+                            "broker={} may have lost part of its commit log, as another node found: log generation {}",
                             broker,
                             state.generation());
                     withLoss.add(broker);
@@ -159,8 +142,12 @@ final class CommitLogStateStore {
             if (broker.isForgotten() != isRemoved(broker.name())) {
                 writes.add(writeRemoved(broker.name(), broker.isForgotten()));
             }
+            if (broker.progress() != null && lastMarks.remove(broker.name()) != null) {
+                writes.add(writeLastMark(broker.name(), ABSENT));
+            }
             CommitLogState now = broker.commitLog();
-            if (now != null && isNewer(now, stored.get(broker.name()))) {
+            CommitLogState before = stored.get(broker.name());
+            if (now != null && (before == null || now.isNewerThan(before))) {
                 writes.add(write(broker, now).thenAccept(done -> {
                     if (!done) {
                         outdated.add(broker);
@@ -171,9 +158,23 @@ final class CommitLogStateStore {
         return Stages.all(writes).thenApply(done -> List.copyOf(outdated));
     }
 
+    /** At the orderly end of this node, after its last {@link #save}. */
+    CompletionStage<Void> saveLastMarks(Collection<Broker> brokers) {
+        return Stages.all(brokers.stream()
+                .filter(broker -> broker.progress() != null)
+                .map(broker -> writeLastMark(broker.name(), broker.mark()))
+                .toList());
+    }
+
+    private CompletionStage<Void> writeLastMark(String broker, long mark) {
+        return bookmarks
+                .saveIf(Map.of(), Map.of(new CommitLogBookmarks(broker).lastMarkKey(), mark))
+                .thenAccept(done -> {});
+    }
+
     private CompletionStage<Void> writeRemoved(String broker, boolean isRemoved) {
         return bookmarks
-                .saveIf(Map.of(), Map.of(PREFIX + broker + REMOVED, isRemoved ? 1 : ABSENT))
+                .saveIf(Map.of(), Map.of(new CommitLogBookmarks(broker).removedKey(), isRemoved ? 1 : ABSENT))
                 .thenAccept(done -> {
                     if (isRemoved) {
                         removed.add(broker);
@@ -183,19 +184,14 @@ final class CommitLogStateStore {
                 });
     }
 
-    private static boolean isNewer(CommitLogState state, @Nullable CommitLogState than) {
-        return than == null
-                || state.generation() > than.generation()
-                || (state.generation() == than.generation() && state.mark() > than.mark());
-    }
-
     /** @return false if the stored generation is not the expected one, so that nothing was written */
     private CompletionStage<Boolean> write(Broker broker, CommitLogState state) {
         String name = broker.name();
         CommitLogState before = stored.get(name);
         long expected = before == null ? ABSENT : before.generation();
+        CommitLogBookmarks keys = new CommitLogBookmarks(name);
         return bookmarks
-                .saveIf(Map.of(PREFIX + name + GENERATION, expected), bookmarks(name, state))
+                .saveIf(Map.of(keys.generationKey(), expected), keys.write(state, expected != state.generation()))
                 .thenApply(done -> {
                     if (done) {
                         stored.put(name, state);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -19,49 +19,56 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.CommitLogCheck.Verdict;
+import org.apache.rocketmq.mqtt.ds.broker.PacedProbe.Outcome;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks brokers for the ends of their logs, and starts log generations. Callers share requests. Thread-safe. */
+/** Keeps the marks and log generations of all brokers up to date. Callers share requests. Thread-safe. */
 public final class CommitLogTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitLogTracker.class);
-    private static final long TIMEOUT_MILLIS = 1_500;
 
     /** For clients that connect again. */
     private static final long LONGEST_WAIT_MILLIS = 500;
 
-    private static final long RETRY_MILLIS = 100;
+    /** Between polls of a broker that has no cheap request for the end of its log. */
+    private static final long COSTLY_POLL_NANOS = 60_000_000_000L;
+
     private static final long LAST_SAVE_MILLIS = 3_000;
 
     /** Shorter than the time-out for brokers: without the metadata, this node uses the state that it knows. */
     private static final long METADATA_TIMEOUT_MILLIS = 700;
 
     private final BrokerCalls calls;
+    private final NameServerCalls nameServer;
     private final BrokerTable brokers;
     private final Scheduler scheduler;
     private final CommitLogStateStore store;
     private final UnavailableBrokers unavailable;
     private final Supplier<BrokerListener> listener;
     private final Set<Broker> refusing = ConcurrentHashMap.newKeySet(); // logged already
-    private final Set<Broker> silent = ConcurrentHashMap.newKeySet(); // did not answer the last request in time
-    private final Map<Broker, SharedRequest> requests = new ConcurrentHashMap<>();
-    private final Map<Broker, SharedRequest> endRequests = new ConcurrentHashMap<>();
+    private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
     private final Map<Broker, SharedRequest> adoptions = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
+    /** A former master that hangs must not delay the requests to the new one. */
+    private record Master(String address, PacedProbe probe) {}
+
     CommitLogTracker(
             BrokerCalls calls,
+            NameServerCalls nameServer,
             BrokerTable brokers,
             Scheduler scheduler,
             CommitLogStateStore store,
-            UnavailableBrokers unavailable,
             Supplier<BrokerListener> listener) {
         this.calls = calls;
+        this.nameServer = nameServer;
         this.brokers = brokers;
         this.scheduler = scheduler;
         this.store = store;
-        this.unavailable = unavailable;
+        this.unavailable = calls.connections.unavailable;
         this.listener = listener;
     }
 
@@ -70,14 +77,20 @@ public final class CommitLogTracker {
      * wait for it: a new subscription needs several calls, and its client waits for the SUBACK.
      */
     public CompletionStage<StartPoint> refreshAll() {
-        return refreshAll(this::refresh);
+        return refreshAll(broker -> true);
     }
 
-    /** Like {@link #refreshAll}, but asks only for the marks, since each new subscription needs them. */
+    /** The same as {@link #refreshAll}. */
     public CompletionStage<StartPoint> refreshMarks() {
-        return refreshAll(broker -> endRequests
-                .computeIfAbsent(broker, each -> new SharedRequest(() -> request(each, this::askEndOnce)))
-                .send());
+        return refreshAll();
+    }
+
+    /** Like {@link #refreshAll} without a caller who needs the answers: costly requests are rare. */
+    CompletionStage<StartPoint> poll() {
+        long recently = System.nanoTime() - COSTLY_POLL_NANOS;
+        return refreshAll(broker -> broker.logEndRequest != LogEndRequest.COSTLY_RUNTIME_INFO
+                || broker.isSuspect()
+                || broker.logEndSince(recently) == StartPoint.UNKNOWN);
     }
 
     /** Asks for the marks, and returns {@link #marksSince} when all brokers have answered or half a second is over. */
@@ -93,12 +106,13 @@ public final class CommitLogTracker {
         return marks(broker -> broker.logEndSince(nanos));
     }
 
-    private CompletionStage<StartPoint> refreshAll(Function<Broker, CompletionStage<Void>> request) {
+    private CompletionStage<StartPoint> refreshAll(Predicate<Broker> isAsked) {
         List<CompletionStage<Void>> answers = new ArrayList<>();
         for (Broker broker : brokers.all()) {
-            if (broker.hasMaster()) {
-                CompletionStage<Void> answer = request.apply(broker);
-                if (broker.takesMessages() && !silent.contains(broker)) {
+            if (broker.hasMaster() && isAsked.test(broker)) {
+                PacedProbe probe = probeOf(broker);
+                CompletionStage<Void> answer = probe.send(false);
+                if (broker.takesMessages() && !probe.isLate()) {
                     answers.add(answer);
                 }
             }
@@ -107,9 +121,23 @@ public final class CommitLogTracker {
     }
 
     /** Asks one broker, after this call. Completes with the answer or after the time-out; never fails. */
+    public CompletionStage<Void> refreshMark(Broker broker) {
+        return probeOf(broker).send(false);
+    }
+
+    /** Like {@link #refreshMark}, and updates {@link Broker#progress}. That is costly for RocketMQ 5. */
     public CompletionStage<Void> refresh(Broker broker) {
-        return requests.computeIfAbsent(broker, each -> new SharedRequest(() -> request(each, this::askOnce)))
-                .send();
+        return probeOf(broker).send(true);
+    }
+
+    private PacedProbe probeOf(Broker broker) {
+        return masters.compute(broker, (each, known) -> {
+                    String address = each.address();
+                    return known != null && known.address().equals(address)
+                            ? known
+                            : new Master(address, new PacedProbe(withProgress -> ask(each, withProgress), scheduler));
+                })
+                .probe();
     }
 
     /** The known marks, also of brokers that are down: their messages are not new when they return. */
@@ -138,133 +166,46 @@ public final class CommitLogTracker {
         return refreshAll().thenApply(fresh -> hadEarlierRun() ? marks(Broker::lastRunMark) : fresh);
     }
 
-    /** @param ask completes with false if the answer is outdated */
-    private CompletionStage<Void> request(Broker broker, Function<Broker, CompletionStage<Boolean>> ask) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        scheduler.after(TIMEOUT_MILLIS, () -> {
-            if (!done.isDone()) {
-                silent.add(broker);
-                done.complete(null);
-            }
-        });
-        attempt(broker, ask, done);
-        return done;
-    }
-
-    /** Repeats the request while the broker answers with an error, as it does in the first second after its start. */
-    private void attempt(Broker broker, Function<Broker, CompletionStage<Boolean>> ask, CompletableFuture<Void> done) {
-        boolean mayHaveLostMessages = broker.isSuspect() || broker.progress() == null;
-        adopt(mayHaveLostMessages ? List.of(broker) : List.of())
-                .thenCompose(adopted -> ask.apply(broker))
-                .thenAccept(isCurrent -> {
-                    if (isCurrent) {
-                        done.complete(null);
-                    } else if (!done.isDone()) {
-                        attempt(broker, ask, done);
-                    }
-                })
-                .exceptionally(fault -> {
-                    GatewayException why = GatewayException.of(fault);
-                    if (why.category() == Category.REFUSED && refusing.add(broker)) {
-                        LOG.error(
-                                "broker={} denies access (expected: its rights are granted): {}",
-                                broker,
-                                why.getMessage());
-                    }
-                    if (!done.isDone() && why.isRemoteRefusal()) {
-                        scheduler.after(RETRY_MILLIS, () -> attempt(broker, ask, done));
-                    } else {
-                        LOG.debug("broker={} does not say where its commit log ends: {}", broker, fault.toString());
-                        done.complete(null);
-                    }
-                    return null;
-                });
-    }
-
-    /** Asks only for the end of the log, and for all figures if messages may be lost or the broker refuses. */
-    private CompletionStage<Boolean> askEndOnce(Broker broker) {
-        if (broker.isSuspect()
-                || broker.progress() == null
-                || silent.contains(broker)
-                || !broker.takesMessages()
-                || !broker.capabilities().tellsLogEnd()) {
-            return askOnce(broker);
-        }
-        long generation = broker.logGeneration();
-        long markBefore = broker.mark();
-        long askedAtNanos = System.nanoTime();
-        return calls.admin()
-                .logEnd(broker)
-                .handle((end, fault) -> {
-                    boolean isComplete = fault == null
-                            && broker.logGeneration() == generation
-                            && broker.lossAt(end, markBefore) == null;
-                    if (isComplete) {
-                        broker.sawMessageAt(broker.positionOf(end) - 1);
-                        broker.toldLogEnd(askedAtNanos);
-                    }
-                    return isComplete;
-                })
-                .thenCompose(isComplete -> isComplete ? CompletableFuture.completedStage(true) : askOnce(broker));
-    }
-
-    /** @return false if the log generation changed after the request, so that the answer is outdated */
-    private CompletionStage<Boolean> askOnce(Broker broker) {
-        long generation = broker.logGeneration();
-        long markBefore = broker.mark();
-        long askedAtNanos = System.nanoTime();
+    private CompletionStage<Outcome> ask(Broker broker, boolean withProgress) {
+        boolean isFirst = broker.progress() == null;
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
-        return calls.admin()
-                .runtimeInfo(broker)
-                .thenCompose(info -> calls.capabilities.afterStart(broker, info).thenApply(known -> info))
-                .thenCompose(info -> {
+        return adopt(isFirst || broker.isSuspect() ? List.of(broker) : List.of())
+                .thenCompose(adopted -> new CommitLogCheck(calls, nameServer, store, broker).run(withProgress))
+                .thenCompose(verdict -> {
                     unavailable.answered(broker);
                     broker.interruptedSends().brokerAnswered(connectionsEnded);
                     refusing.remove(broker);
-                    silent.remove(broker);
-                    return broker.logGeneration() == generation
-                            ? handle(broker, markBefore, askedAtNanos, info)
-                            : CompletableFuture.completedStage(false);
-                });
+                    return handle(broker, verdict, isFirst);
+                })
+                .exceptionally(fault -> failed(broker, fault));
     }
 
-    private CompletionStage<Boolean> handle(
-            Broker broker, long markBefore, long askedAtNanos, Map<String, String> runtimeInfo) {
-        String end = runtimeInfo.get(BrokerProgress.LOG_END);
-        if (end == null) {
-            throw new GatewayException(Category.FATAL, broker + " does not report " + BrokerProgress.LOG_END);
+    private CompletionStage<Outcome> handle(Broker broker, Verdict verdict, boolean isFirst) {
+        if (verdict == Verdict.OUTDATED || verdict == Verdict.PRECEDED) {
+            return adopt(verdict == Verdict.PRECEDED ? List.of(broker) : List.of())
+                    .thenApply(adopted -> Outcome.OUTDATED);
         }
-        BrokerProgress progress = BrokerProgress.of(
-                askedAtNanos,
-                Long.parseLong(end),
-                runtimeInfo,
-                broker.capabilities().indexesAfterFlush());
-        CommitLogState first = broker.firstAt(progress.end());
-        CommitLogState next = first == null ? broker.lossAt(progress.end(), markBefore) : first;
-        if (next == null) {
-            accept(broker, markBefore, progress);
-            return CompletableFuture.completedStage(true);
-        }
-        return store.begin(broker, next).thenCompose(begun -> {
-            if (begun) {
-                accept(broker, markBefore, progress);
-                return CompletableFuture.completedStage(true);
-            }
-            return adopt(List.of(broker)).thenApply(adopted -> false);
-        });
-    }
-
-    private void accept(Broker broker, long markBefore, BrokerProgress progress) {
-        boolean isFirstAnswer = broker.progress() == null;
-        boolean isLoss = broker.endsAt(progress.end(), markBefore);
-        broker.says(progress);
-        if (isLoss) {
+        if (verdict == Verdict.NEW_GENERATION) {
             listener.get().onLoss(broker);
         }
-        if (isFirstAnswer) {
+        if (isFirst) {
             save();
             listener.get().onAvailable(broker);
         }
+        return CompletableFuture.completedStage(Outcome.ANSWERED);
+    }
+
+    private Outcome failed(Broker broker, Throwable fault) {
+        GatewayException why = GatewayException.of(fault);
+        if (why.category() == Category.REFUSED && refusing.add(broker)) {
+            LOG.error("broker={} denies access (expected: its rights are granted): {}", broker, why.getMessage());
+        }
+        LOG.debug("broker={} does not say where its commit log ends: {}", broker, fault.toString());
+        if (why.isRemoteRefusal()) {
+            return Outcome.REFUSED;
+        }
+        broker.wasAway();
+        return Outcome.UNANSWERED;
     }
 
     /** Reads a log generation that this node does not know from the metadata. Takes a limited time; never fails. */
@@ -298,16 +239,20 @@ public final class CommitLogTracker {
 
     /** Never fails. */
     private CompletionStage<Void> write() {
-        return store.save(brokers.all()).thenCompose(this::adopt).exceptionally(fault -> {
-            LOG.warn("the state of the commit logs cannot be stored: {}", fault.toString());
-            return null;
-        });
+        return store.save(brokers.all()).thenCompose(this::adopt).exceptionally(CommitLogTracker::notStored);
+    }
+
+    private static @Nullable Void notStored(Throwable fault) {
+        LOG.warn("the state of the commit logs cannot be stored: {}", fault.toString());
+        return null;
     }
 
     /** Waits a short time for a last save. Does not read the metadata from now on, since it is closed next. */
     void close() {
         closed = true;
-        write().toCompletableFuture()
+        write().thenCompose(written -> store.saveLastMarks(brokers.all()))
+                .exceptionally(CommitLogTracker::notStored)
+                .toCompletableFuture()
                 .completeOnTimeout(null, LAST_SAVE_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }

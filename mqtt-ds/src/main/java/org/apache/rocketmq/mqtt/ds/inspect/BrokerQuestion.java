@@ -32,7 +32,7 @@ final class BrokerQuestion {
             return CompletableFuture.failedStage(noAnswer(broker, null));
         }
         long askedAtNanos = System.nanoTime();
-        return cluster.commitLogs().refresh(broker).thenApply(done -> {
+        return cluster.commitLogs().refreshMark(broker).thenApply(done -> {
             long end = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
             if (end == StartPoint.UNKNOWN) {
                 throw noAnswer(broker, null);

@@ -68,7 +68,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 settings.pullHold().toMillis(),
                 memory,
                 new LmqMeters(meters),
-                cluster.commitLogs()::refresh,
+                cluster.commitLogs()::refreshMark,
                 this::expect);
         for (Source source : Source.values()) {
             arrivals.put(

@@ -138,6 +138,22 @@ final class ConsumeQueueReaderTest {
     }
 
     @Test
+    void handlesAMessageAgainIfTheBrokerLostItsCopy() {
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        waits.put("a", copied);
+        ConsumeQueueReader reader = started();
+        store("a");
+        Brokers.endsAt(broker, queue.commitLogEnd() + FakeConsumeQueue.MESSAGE_BYTES);
+        copied.complete(null);
+
+        Brokers.endsAt(broker, queue.commitLogEnd());
+        store("b");
+
+        assertThat(handled).containsExactly("a", "a", "b");
+        assertThat(reader.close().toCompletableFuture()).isCompleted();
+    }
+
+    @Test
     void continuesAtTheCheckpointIfLaterMessagesWereLost() {
         store("a", "b", "c", "d");
         checkpoints.open("h", address).set(broker.counted(2));

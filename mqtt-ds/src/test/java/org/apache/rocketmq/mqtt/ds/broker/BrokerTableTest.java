@@ -74,15 +74,15 @@ final class BrokerTableTest {
     void includesBrokersThatAreDownInStartPoints() {
         BrokerTable restored = restored();
         restored.list(Map.of("broker-b", Map.of(0L, ADDRESS)), Set.of());
-        Objects.requireNonNull(restored.find("broker-b")).endsAt(500, -1);
+        Brokers.endsAt(Objects.requireNonNull(restored.find("broker-b")), 500);
         restored.list(Map.of(), Set.of());
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler")) {
             CommitLogTracker tracker = new CommitLogTracker(
                     Brokers.silent(),
+                    new NameServerCalls(Brokers.silent().connections.pulls),
                     restored,
                     scheduler,
                     new CommitLogStateStore(bookmarks),
-                    Brokers.unavailable(),
                     () -> new BrokerListener() {});
             assertThat(tracker.knownMarks().marks()).isEqualTo(Map.of(NAME, 1_000L, "broker-b", 500L));
             assertThat(tracker.refreshAll().toCompletableFuture())
@@ -93,7 +93,7 @@ final class BrokerTableTest {
 
     private BrokerTable restored() {
         Broker broker = Brokers.named(NAME);
-        broker.endsAt(1_000, -1);
+        Brokers.endsAt(broker, 1_000);
         assertThat(new CommitLogStateStore(bookmarks).save(List.of(broker)).toCompletableFuture())
                 .isCompleted();
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);

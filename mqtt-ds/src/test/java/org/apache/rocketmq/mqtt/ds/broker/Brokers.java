@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.jspecify.annotations.Nullable;
 
 /** Brokers without a server, for tests. */
 public final class Brokers {
@@ -23,13 +24,21 @@ public final class Brokers {
     /** A broker that first reported this end of its commit log. */
     public static Broker knownTo(long commitLogOffset) {
         Broker broker = named("broker-a");
-        broker.endsAt(commitLogOffset, -1);
+        broker.reaches(commitLogOffset);
         return broker;
     }
 
-    /** The broker reports the end of its commit log. */
-    public static void endsAt(Broker broker, long commitLogOffset) {
-        broker.endsAt(commitLogOffset, broker.mark());
+    /** The broker reports the end of its commit log. True if that starts a log generation. */
+    public static boolean endsAt(Broker broker, long commitLogOffset) {
+        CommitLogState loss = lossAt(broker, commitLogOffset);
+        boolean isLoss = loss != null && broker.begin(loss);
+        broker.reaches(commitLogOffset);
+        broker.doubts.checked(broker.doubts.absences());
+        return isLoss;
+    }
+
+    static @Nullable CommitLogState lossAt(Broker broker, long commitLogOffset) {
+        return broker.logState().lossAt(commitLogOffset, broker.mark(), System.currentTimeMillis());
     }
 
     public static void leaveOut(Broker broker) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,11 @@ final class ClusterInspectionTest {
             assertThat(servers)
                     .containsExactly(new Server("DefaultCluster", rocketMq.brokerName(), 0, rocketMq.brokerAddr()));
 
-            BrokerFacts facts = done(cluster.facts(servers.get(0)));
+            BrokerFacts facts = await("a broker refuses its runtime info in its first second")
+                    .atMost(20, TimeUnit.SECONDS)
+                    .until(
+                            () -> done(cluster.facts(servers.get(0))),
+                            found -> found.release().isPresent());
 
             assertThat(facts.versionText()).isEqualTo("5.5.0");
             assertThat(facts.isOn("enableLmq")).isTrue();

@@ -17,7 +17,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
-import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -127,6 +126,8 @@ final class ClusterTest {
         StartPoint last = done(cluster.commitLogs().refreshAll());
 
         assertThat(cluster.commitLogs().refreshAll()).isCompletedWithValue(last);
+        done(cluster.refresh());
+        assertThat(known.asked()).as("at the start, and one that is still open").hasSizeLessThanOrEqualTo(2);
 
         known.endsAt(900);
         done(cluster.commitLogs().refresh(Objects.requireNonNull(cluster.broker("broker-a"))));
@@ -166,25 +167,42 @@ final class ClusterTest {
     }
 
     @Test
+    void pollsAndProbesRocketMq5WithoutItsRuntimeInfo() throws Exception {
+        Broker broker = startWithRocketMq5();
+        known.tellsLogEnd(900);
+
+        broker.doubts.wasSilent();
+        done(cluster.refresh());
+        done(cluster.calls().admin().probe(broker));
+
+        assertThat(broker.isSuspect()).isFalse();
+        assertThat(known.asked()).containsOnly(RequestCode.GET_BROKER_HA_STATUS);
+    }
+
+    @Test
     void asksForAllFiguresIfABrokerLostMessagesOrRefuses() throws Exception {
         Broker broker = startWithRocketMq5();
         known.tellsLogEnd(90).endsAt(90);
         done(cluster.commitLogs().refreshMarks());
         assertThat(broker.logGeneration()).isEqualTo(1);
 
+        broker.logEndRequest = LogEndRequest.REPLICATION_STATUS;
         known.answers(
                         RequestCode.GET_BROKER_HA_STATUS,
                         request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "no replication"))
                 .endsAt(950);
         done(cluster.commitLogs().refreshMarks());
         assertThat(broker.mark()).isEqualTo(broker.positionOf(950));
+
+        known.asked().clear();
+        done(cluster.refresh());
+        assertThat(known.asked()).as("a costly request is not repeated soon").isEmpty();
     }
 
     private Broker startWithRocketMq5() throws Exception {
         done(cluster.start(60_000));
         Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
-        broker.capabilities.update(
-                before -> new BrokerCapabilities("V5_5_0", List.of(), true, true, false, SendSupport.UNKNOWN));
+        broker.logEndRequest = LogEndRequest.of(Map.of("brokerVersionDesc", "V5_5_0"));
         known.asked().clear();
         return broker;
     }

@@ -23,7 +23,7 @@ final class CommitLogStateStoreTest {
     @Test
     void restoresTheSavedState() {
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);
-        broker.endsAt(1_000, -1);
+        Brokers.endsAt(broker, 1_000);
         broker.sawMessageAt(5_000);
         done(store.save(List.of(broker, Brokers.named("silent"))));
 
@@ -43,13 +43,13 @@ final class CommitLogStateStoreTest {
     @Test
     void keepsAStoredGenerationBeforeTheBrokerUsesIt() {
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);
-        broker.endsAt(9_000_000, -1);
-        CommitLogState generation = Objects.requireNonNull(broker.lossAt(700, broker.mark()));
+        Brokers.endsAt(broker, 9_000_000);
+        CommitLogState generation = Objects.requireNonNull(Brokers.lossAt(broker, 700));
         done(store.begin(broker, generation));
         done(store.save(List.of(broker)));
         assertThat(restored().commitLog()).isEqualTo(generation);
 
-        broker.endsAt(700, broker.mark());
+        Brokers.endsAt(broker, 700);
         broker.sawMessageAt(broker.positionOf(900));
         done(store.save(List.of(broker)));
         assertThat(restored().commitLog()).isEqualTo(broker.commitLog());
@@ -76,9 +76,9 @@ final class CommitLogStateStoreTest {
                         : bookmarks.saveIf(expected, changed);
             }
         });
-        broker.endsAt(9_000_000, -1);
-        done(store.begin(broker, Objects.requireNonNull(broker.lossAt(700, broker.mark()))));
-        broker.endsAt(700, broker.mark());
+        Brokers.endsAt(broker, 9_000_000);
+        done(store.begin(broker, Objects.requireNonNull(Brokers.lossAt(broker, 700))));
+        Brokers.endsAt(broker, 700);
         assertThat(store.save(List.of(broker)).toCompletableFuture()).isCompletedExceptionally();
         away[0] = false;
         done(store.save(List.of(broker)));
@@ -96,9 +96,7 @@ final class CommitLogStateStoreTest {
         done(b.store.adopt(List.of(b.broker)));
         assertThat(b.broker.positionOf(900)).isEqualTo(a.broker.positionOf(900));
         assertThat(b.broker.positionOf(1_200)).isEqualTo(a.broker.positionOf(1_200));
-        assertThat(b.broker.lossAt(1_200, b.broker.mark()))
-                .as("finds no other loss")
-                .isNull();
+        assertThat(Brokers.lossAt(b.broker, 1_200)).as("finds no other loss").isNull();
     }
 
     @Test
@@ -108,12 +106,10 @@ final class CommitLogStateStoreTest {
         a.sees(5_000);
         b.sees(5_000);
         a.loses(1_000);
-        assertThat(b.broker.lossAt(6_000, b.broker.mark()))
-                .as("finds none by itself")
-                .isNull();
+        assertThat(Brokers.lossAt(b.broker, 6_000)).as("finds none by itself").isNull();
         assertThat(b.store.adopt(List.of(b.broker)).toCompletableFuture().join())
                 .containsExactly(b.broker);
-        b.broker.endsAt(6_000, b.broker.mark());
+        Brokers.endsAt(b.broker, 6_000);
         assertThat(b.broker.positionOf(5_500))
                 .isEqualTo(a.broker.positionOf(5_500))
                 .isGreaterThan(5_500);
@@ -144,8 +140,8 @@ final class CommitLogStateStoreTest {
     void keepsTheFirstMarkOfTheFirstNode() {
         Node a = new Node();
         Node b = new Node();
-        a.broker.endsAt(1_000, -1);
-        b.broker.endsAt(3_000, -1);
+        Brokers.endsAt(a.broker, 1_000);
+        Brokers.endsAt(b.broker, 3_000);
         done(a.store.save(List.of(a.broker)));
         assertThat(b.store.save(List.of(b.broker)).toCompletableFuture().join()).containsExactly(b.broker);
         done(b.store.adopt(List.of(b.broker)));
@@ -161,12 +157,25 @@ final class CommitLogStateStoreTest {
         Node b = new Node();
         a.sees(9_000);
         b.sees(9_000);
-        b.broker.endsAt(8_000, b.broker.mark()); // started without the metadata, at 8,000
+        Brokers.endsAt(b.broker, 8_000); // started without the metadata, at 8,000
         a.loses(8_500);
         assertThat(b.store.save(List.of(b.broker)).toCompletableFuture().join()).containsExactly(b.broker);
         done(b.store.adopt(List.of(b.broker)));
         assertThat(b.broker.positionOf(8_200)).isEqualTo(a.broker.positionOf(8_200));
         assertThat(b.broker.positionOf(8_600)).isEqualTo(a.broker.positionOf(8_600));
+    }
+
+    @Test
+    void restoresTheStartsOfEarlierGenerations() {
+        Node a = new Node();
+        a.sees(9_000);
+        for (long end : List.of(8_000L, 8_500L, 8_800L)) {
+            a.loses(end);
+            a.sees(9_000);
+        }
+
+        assertThat(restored().positionOf(7_000)).isEqualTo(7_000);
+        assertThat(restored().commitLog()).isEqualTo(a.broker.commitLog());
     }
 
     /** One node, with the same metadata as the others. */
@@ -175,7 +184,7 @@ final class CommitLogStateStoreTest {
         private final Broker broker = Brokers.named("broker/a");
 
         void sees(long end) {
-            broker.endsAt(end, broker.mark());
+            Brokers.endsAt(broker, end);
             done(store.save(List.of(broker)));
             done(store.adopt(List.of(broker)));
             done(store.save(List.of(broker)));
@@ -183,12 +192,11 @@ final class CommitLogStateStoreTest {
 
         /** @return whether this node started the generation */
         boolean loses(long end) {
-            long before = broker.mark();
-            CommitLogState generation = Objects.requireNonNull(broker.lossAt(end, before));
+            CommitLogState generation = Objects.requireNonNull(Brokers.lossAt(broker, end));
             boolean begun =
                     store.begin(broker, generation).toCompletableFuture().join();
             if (begun) {
-                broker.endsAt(end, before);
+                Brokers.endsAt(broker, end);
             }
             return begun;
         }

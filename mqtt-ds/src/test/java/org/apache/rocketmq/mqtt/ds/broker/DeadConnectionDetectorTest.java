@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class DeadConnectionDetectorTest {
@@ -18,6 +21,17 @@ final class DeadConnectionDetectorTest {
         assertThat(detector.timedOut("a", 200, 300))
                 .as("counts from the start again")
                 .isFalse();
+    }
+
+    @Test
+    void reconnectsLessOftenWhileAServerHangs() {
+        List<Long> reconnects = new ArrayList<>();
+        for (long second = 5; second <= 160; second += 5) {
+            if (detector.timedOut("a", SECONDS.toNanos(second - 5), SECONDS.toNanos(second))) {
+                reconnects.add(second);
+            }
+        }
+        assertThat(reconnects).containsExactly(10L, 20L, 40L, 80L, 120L, 160L);
     }
 
     @Test

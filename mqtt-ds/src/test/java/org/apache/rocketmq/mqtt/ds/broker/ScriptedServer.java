@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.constant.PermName;
@@ -39,12 +40,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptedServer implements AutoCloseable {
 
+    /** Like a slow broker, the server answers these late, when the test defines their response. */
+    private static final Set<Integer> PROBES =
+            Set.of(RequestCode.GET_BROKER_RUNTIME_INFO, RequestCode.GET_BROKER_HA_STATUS);
+
     private final ExecutorService executor = Executors.newSingleThreadExecutor();
     private final NettyRemotingServer server;
     private final Map<Integer, Function<RemotingCommand, @Nullable RemotingCommand>> answers =
             new ConcurrentHashMap<>();
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
     private final Set<String> connections = ConcurrentHashMap.newKeySet();
+
+    private final List<Unanswered> unanswered = new ArrayList<>(); // owned by the executor
+
+    private record Unanswered(ChannelHandlerContext connection, RemotingCommand request) {}
 
     public ScriptedServer() {
         server = withoutTls();
@@ -56,6 +65,9 @@ public final class ScriptedServer implements AutoCloseable {
                         connections.add(connection.channel().id().asLongText());
                         asked.add(request.getCode());
                         Function<RemotingCommand, @Nullable RemotingCommand> answer = answers.get(request.getCode());
+                        if (answer == null && PROBES.contains(request.getCode())) {
+                            unanswered.add(new Unanswered(connection, request));
+                        }
                         return answer == null ? null : answer.apply(request);
                     }
 
@@ -93,7 +105,22 @@ public final class ScriptedServer implements AutoCloseable {
 
     public ScriptedServer answers(int requestCode, Function<RemotingCommand, @Nullable RemotingCommand> answer) {
         answers.put(requestCode, answer);
+        if (PROBES.contains(requestCode) && !executor.isShutdown()) {
+            executor.execute(() -> answerLate(requestCode, answer));
+        }
         return this;
+    }
+
+    private void answerLate(int requestCode, Function<RemotingCommand, @Nullable RemotingCommand> answer) {
+        for (Unanswered each : List.copyOf(unanswered)) {
+            RemotingCommand response = each.request().getCode() == requestCode ? answer.apply(each.request()) : null;
+            if (response != null) {
+                unanswered.remove(each);
+                response.setOpaque(each.request().getOpaque());
+                response.markResponseType();
+                Future<?> unused = each.connection().writeAndFlush(response);
+            }
+        }
     }
 
     public void ignores(int requestCode) {
@@ -206,7 +233,7 @@ public final class ScriptedServer implements AutoCloseable {
         return RemotingCommand.createResponseCommand(responseCode, remark);
     }
 
-    private static RemotingCommand withBody(RemotingSerializable body) {
+    static RemotingCommand withBody(RemotingSerializable body) {
         RemotingCommand response = RemotingCommand.createResponseCommand(ResponseCode.SUCCESS, "");
         response.setBody(body.encode());
         return response;

@@ -69,8 +69,8 @@ final class TopicQueuesTest {
 
     @Test
     void prefersBrokersThatReportedTheEndOfTheirLog() {
-        a.endsAt(500, -1);
-        b.endsAt(500, -1);
+        Brokers.endsAt(a, 500);
+        Brokers.endsAt(b, 500);
         TopicQueues two = TopicQueues.of("parent", List.of(a, b), 4);
         for (int i = 0; i < TOPICS; i++) {
             assertThat(home(queues, i)).isEqualTo(home(two, i));

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.remoting.CommandCustomHeader;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the first message in a commit log that was stored since a time. Brokers search by time only within a queue, so
+ * this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
+ */
+final class FirstMessageSearch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FirstMessageSearch.class);
+
+    private final BrokerAdmin admin;
+    private final Broker broker;
+    private final long sinceMillis;
+    private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
+    private final CompletableFuture<Long> result = new CompletableFuture<>();
+    private long first;
+
+    /**
+     * @param sinceMillis by the broker's clock
+     * @param end of the log; the result if there is no such message
+     */
+    FirstMessageSearch(BrokerAdmin admin, Broker broker, long sinceMillis, long end) {
+        this.admin = admin;
+        this.broker = broker;
+        this.sinceMillis = sinceMillis;
+        this.first = end;
+    }
+
+    /** The commit-log offset of the message. Fails with RETRY while the name server may lack the broker's topics. */
+    CompletionStage<Long> run(NameServerCalls nameServer) {
+        return nameServer
+                .members()
+                .thenCompose(members -> {
+                    Map<Long, String> listed = members.servers().getOrDefault(broker.name(), Map.of());
+                    if (!broker.address().equals(listed.get(MixAll.MASTER_ID))) {
+                        throw new GatewayException(Category.RETRY, broker + " has not registered its topics yet");
+                    }
+                    return nameServer.topics();
+                })
+                .exceptionally(
+                        fault -> { // without a cause, so that it does not count as a failure of the broker
+                            throw new GatewayException(
+                                    Category.RETRY, "the topics are not known: " + GatewayException.plainText(fault));
+                        })
+                .thenCompose(topics -> {
+                    topics.stream()
+                            .filter(FirstMessageSearch::mayHaveMqttMessages)
+                            .forEach(topic -> steps.add(() -> searchTopic(topic)));
+                    nextStep();
+                    return result;
+                });
+    }
+
+    private static boolean mayHaveMqttMessages(String topic) {
+        return !topic.startsWith(MixAll.RETRY_GROUP_TOPIC_PREFIX) && !topic.startsWith(MixAll.DLQ_GROUP_TOPIC_PREFIX);
+    }
+
+    private void nextStep() {
+        while (!steps.isEmpty()) {
+            CompletableFuture<Void> step = steps.pop().get().toCompletableFuture();
+            if (!step.isDone() || step.isCompletedExceptionally()) {
+                CompletionStage<Void> unused = step.thenRun(this::nextStep).exceptionally(fault -> {
+                    result.completeExceptionally(fault);
+                    return null;
+                });
+                return;
+            }
+        }
+        result.complete(first);
+    }
+
+    private CompletionStage<Void> searchTopic(String topic) {
+        return ask(topic, RequestCode.GET_TOPIC_STATS_INFO, RequestHeaders.topicStats(topic), response -> {
+            RemotingSerializable.decode(response.getBody(), TopicStatsTable.class)
+                    .getOffsetTable()
+                    .forEach((queue, offsets) -> {
+                        if (offsets.getLastUpdateTimestamp() >= sinceMillis) {
+                            steps.push(() -> searchQueue(topic, queue.getQueueId(), offsets));
+                        }
+                    });
+            return CompletableFuture.completedStage(null);
+        });
+    }
+
+    private CompletionStage<Void> searchQueue(String topic, int queueId, TopicOffset offsets) {
+        SearchOffsetRequestHeader header = new SearchOffsetRequestHeader();
+        header.setTopic(topic);
+        header.setQueueId(queueId);
+        header.setTimestamp(sinceMillis);
+        return ask(topic, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header, response -> {
+            long near = BrokerCalls.header(response, SearchOffsetResponseHeader.class)
+                    .getOffset();
+            return read(topic, queueId, Math.max(near, offsets.getMinOffset()), true);
+        });
+    }
+
+    /** @param mayBeBefore some versions return the offset of the message before the time */
+    private CompletionStage<Void> read(String topic, int queueId, long offset, boolean mayBeBefore) {
+        CommandCustomHeader header = RequestHeaders.pull(topic, queueId, PullFilter.ALL, offset, 1, 0);
+        return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
+            List<MessageExt> messages = MessageListDecoder.decode(response.getBody());
+            if (!messages.isEmpty() && messages.get(0).getStoreTimestamp() >= sinceMillis) {
+                first = Math.min(first, messages.get(0).getCommitLogOffset());
+            } else if (mayBeBefore) {
+                return read(topic, queueId, offset + 1, false);
+            }
+            return CompletableFuture.completedStage(null);
+        });
+    }
+
+    /** Skips a topic that this broker lacks, or that the gateway cannot read: it delivers no message of it. */
+    private CompletionStage<Void> ask(
+            String topic, int code, CommandCustomHeader header, Function<RemotingCommand, CompletionStage<Void>> use) {
+        return admin.askPatiently(broker, code, header).thenCompose(response -> {
+            if (AsyncRemotingClient.isSuccess(response)) {
+                return use.apply(response);
+            }
+            if (response.getCode() != ResponseCode.TOPIC_NOT_EXIST) {
+                LOG.info(
+                        "broker={} topic={} is not searched for the first message of the new master: code {}, {}",
+                        broker,
+                        topic,
+                        response.getCode(),
+                        response.getRemark());
+            }
+            return CompletableFuture.completedStage(null);
+        });
+    }
+}

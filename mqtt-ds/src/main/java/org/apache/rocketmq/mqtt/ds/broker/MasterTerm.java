@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+/**
+ * The time in which one process is the master of a broker. Within a term, the commit log only grows.
+ *
+ * @param bootMillis start of the process by its clock; 0 if unknown
+ * @param epoch number of the election in controller mode; otherwise 0
+ */
+record MasterTerm(long bootMillis, long epoch) {
+
+    static final MasterTerm UNKNOWN = new MasterTerm(0, 0);
+
+    boolean isKnown() {
+        return bootMillis > 0;
+    }
+}

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
+import org.apache.rocketmq.remoting.protocol.body.TopicList;
+import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A broker whose log ended at 9,000 gets another master, whose log has passed that mark. */
+final class MasterChangeTest {
+
+    private static final long MARK = 9_000;
+    private static final long END = 12_000;
+    private static final String CONTROLLER = "enableControllerMode=true";
+    private static final String DLEDGER = "enableDLegerCommitLog=true";
+    private static final String JUST_STARTED = "[ 0 days, 0 hours, 0 minutes, 0 seconds ]";
+    private static final String RUNNING = "[ 1 days, 0 hours, 0 minutes, 0 seconds ]";
+    private static final long BOOT = 1_000_000; // of the new master, whose clock is far from the gateway's
+
+    private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+    private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
+    private final ScriptedServer server = new ScriptedServer();
+    private final List<Cluster> gateways = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        gateways.forEach(Cluster::close);
+        server.close();
+        scheduler.close();
+    }
+
+    @Test
+    void startsAGenerationAtTheFirstNewEpochForAllGateways() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster one = gateway();
+        Cluster other = gateway();
+
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, 7_000, 10_000);
+
+        assertNewFrom(7_000, checked(one));
+        assertNewFrom(7_000, checked(other));
+    }
+
+    @Test
+    void keepsTheGenerationIfTheNewEpochStartsAtTheMark() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster one = gateway();
+        Cluster other = gateway();
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK);
+        broker(other).wasAway();
+
+        assertThat(checked(one).mark()).isEqualTo(END);
+        one.commitLogs().close();
+        broker(other).acknowledgedAt(END - 100); // a notice of the first gateway
+
+        assertThat(checked(other).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void findsTheFirstMessageSinceAStartThatNoGatewayHasSeen() throws Exception {
+        firstMaster("");
+        gateway().commitLogs().close();
+
+        newMaster("", JUST_STARTED, END - 7_050); // the count lacks a message that is just being stored
+        queue(BOOT - 1, 6_900, BOOT + 1, 7_000);
+
+        assertNewFrom(7_000, checked(gateway()));
+    }
+
+    @Test
+    void searchesNothingAfterAnOrderlyRestart() throws Exception {
+        firstMaster("");
+        gateway().commitLogs().close();
+
+        newMaster("", JUST_STARTED, END - MARK);
+
+        assertThat(checked(gateway()).mark()).isEqualTo(END);
+        assertThat(server.asked()).doesNotContain(RequestCode.GET_TOPIC_STATS_INFO);
+    }
+
+    /** Sessions may have read beyond the mark, which the gateway had no time to store. */
+    @Test
+    void startsAGenerationAfterAPowerFailureOfGatewayAndBroker() throws Exception {
+        firstMaster("");
+        gateway();
+
+        newMaster("", JUST_STARTED, END - 9_500);
+        queue(BOOT - 1, 9_400, BOOT + 1, 9_500);
+
+        assertNewFrom(9_500, checked(gateway()));
+    }
+
+    @Test
+    void findsTheOwnMessagesOfASlaveThatWasPromotedWithoutARestart() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+
+        newMaster("", RUNNING, END);
+        long now = BOOT + Duration.ofDays(1).toMillis();
+        queue(now - 600_000, 6_900, now + 600_000, 7_000);
+
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    @Test
+    void ignoresTheLogOfAFollowerOfDLedgerAndTrustsItsNewLeader() throws Exception {
+        firstMaster(DLEDGER);
+        Cluster gateway = gateway();
+
+        server.reports(runtimeInfo(0, BOOT, JUST_STARTED, 0), DLEDGER + "\nbrokerId=-1");
+        broker(gateway).wasAway();
+        done(gateway.commitLogs().refreshMark(broker(gateway)));
+        assertThat(broker(gateway).isSuspect()).isTrue();
+
+        newMaster(DLEDGER, RUNNING, END);
+        assertThat(checked(gateway).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void doesNotCompareANewMasterWithAMarkOfTheEarlierRelease() throws Exception {
+        firstMaster("");
+        gateway().commitLogs().close();
+        newMaster("", JUST_STARTED, END - MARK);
+
+        done(metadata.saveIf(Map.of(), Map.of("broker/broker-a/mark", 11_000L)));
+
+        assertThat(checked(gateway()).mark()).isEqualTo(END);
+    }
+
+    private static void assertNewFrom(long offset, Broker broker) {
+        assertThat(broker.positionOf(offset - 1)).isEqualTo(offset - 1);
+        assertThat(broker.positionOf(offset)).isEqualTo(CommitLogState.combine(1, offset));
+        assertThat(broker.mark()).isEqualTo(CommitLogState.combine(1, END));
+    }
+
+    private void firstMaster(String settings) {
+        TopicList topics = new TopicList();
+        topics.setTopicList(Set.of("t"));
+        server.lists(Map.of("broker-a", server.address()))
+                .answers(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, request -> ScriptedServer.withBody(topics))
+                .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
+                .reports(runtimeInfo(MARK, 1, RUNNING, MARK), settings);
+        epochs(0);
+    }
+
+    private void newMaster(String settings, String uptime, long storedBytes) {
+        server.reports(runtimeInfo(END, BOOT, uptime, storedBytes), settings + "\nbrokerId=0");
+    }
+
+    private static Map<String, String> runtimeInfo(long end, long bootMillis, String uptime, long storedBytes) {
+        return Map.of(
+                "commitLogMaxOffset", Long.toString(end),
+                "bootTimestamp", Long.toString(bootMillis),
+                "runtime", uptime,
+                "putMessageSizeTotal", Long.toString(storedBytes));
+    }
+
+    private void epochs(long... starts) {
+        List<EpochEntry> entries = new ArrayList<>();
+        for (long start : starts) {
+            entries.add(new EpochEntry(entries.size() + 1, start));
+        }
+        EpochEntryCache epochs = new EpochEntryCache("cluster", "broker-a", 0, entries, END);
+        server.answers(RequestCode.GET_BROKER_EPOCH_CACHE, request -> ScriptedServer.withBody(epochs));
+    }
+
+    /** The only queue has two messages. Like RocketMQ 4.9, the search by time returns the earlier one. */
+    private void queue(long firstMillis, long firstOffset, long secondMillis, long secondOffset) throws Exception {
+        List<byte[]> messages = List.of(message(firstMillis, firstOffset), message(secondMillis, secondOffset));
+        TopicOffset offsets = new TopicOffset();
+        offsets.setMaxOffset(messages.size());
+        offsets.setLastUpdateTimestamp(secondMillis);
+        TopicStatsTable table = new TopicStatsTable();
+        table.getOffsetTable().put(new MessageQueue("t", "broker-a", 0), offsets);
+        SearchOffsetResponseHeader found = new SearchOffsetResponseHeader();
+        found.setOffset(0L);
+        server.answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.withBody(table))
+                .answers(
+                        RequestCode.SEARCH_OFFSET_BY_TIMESTAMP,
+                        request -> RemotingCommand.createResponseCommandWithHeader(ResponseCode.SUCCESS, found))
+                .answers(RequestCode.PULL_MESSAGE, request -> {
+                    RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
+                    response.setBody(
+                            messages.get(Integer.parseInt(request.getExtFields().get("queueOffset"))));
+                    return response;
+                });
+    }
+
+    private static byte[] message(long storedMillis, long commitLogOffset) throws Exception {
+        MessageExt message = new MessageExt();
+        message.setTopic("t");
+        message.setBody(new byte[1]);
+        message.setBornHost(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 1));
+        message.setStoreHost(message.getBornHost());
+        message.setStoreTimestamp(storedMillis);
+        message.setCommitLogOffset(commitLogOffset);
+        return MessageDecoder.encode(message, false);
+    }
+
+    private Cluster gateway() throws Exception {
+        Cluster cluster =
+                new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters());
+        gateways.add(cluster);
+        done(cluster.start(600_000));
+        await().atMost(20, SECONDS)
+                .pollDelay(Duration.ZERO)
+                .until(() -> broker(cluster).isKnown());
+        return cluster;
+    }
+
+    /** The gateway connects again, and asks until it has an answer. */
+    private static Broker checked(Cluster gateway) {
+        Broker broker = broker(gateway);
+        broker.wasAway();
+        await().pollDelay(Duration.ZERO).atMost(60, SECONDS).until(() -> {
+            done(gateway.commitLogs().refreshMark(broker));
+            return !broker.isSuspect();
+        });
+        return broker;
+    }
+
+    private static Broker broker(Cluster gateway) {
+        return Objects.requireNonNull(gateway.broker("broker-a"));
+    }
+
+    private static <T> T done(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(20, SECONDS);
+    }
+}
