@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -330,7 +332,9 @@ public final class DataServer implements AutoCloseable {
 
     /** The unmet requirements of all brokers, the most severe first. */
     public List<Finding> findings() {
-        return cluster.findings();
+        return Stream.concat(cluster.findings().stream(), store.findings(cluster.masters()).stream())
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
     }
 
     /** A line for each listed broker: name, address, version, and whether its master is down. */

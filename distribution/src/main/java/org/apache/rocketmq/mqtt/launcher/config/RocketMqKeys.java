@@ -51,7 +51,7 @@ final class RocketMqKeys {
             .describe("How long one attempt to store a message may take.");
     static final Key<Boolean> WAIT_FOR_SLAVE = STORAGE.key("waitForSlave", "false", Syntax.flag())
             .describe(
-                    "Whether a message on a `SYNC_MASTER` broker is acknowledged only after a slave has stored it too.");
+                    "Whether a message is acknowledged only after a slave has stored it too. Each master then needs a slave.");
     static final Key<Boolean> DELIVER_FROM_MEMORY = STORAGE.key("deliverFromMemory", "true", Syntax.flag())
             .describe("Whether subscribers get new messages from memory, before they are read back from RocketMQ.");
     static final Key<String> BROKER_BY = STORAGE.key(

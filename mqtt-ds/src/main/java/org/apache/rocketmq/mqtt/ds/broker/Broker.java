@@ -108,6 +108,11 @@ public final class Broker {
         return !hasMaster() && nanosSinceListed() < REMOVED_AFTER_NANOS;
     }
 
+    /** Whether the name server lists a slave. */
+    public boolean hasSlave() {
+        return !slaves().isEmpty();
+    }
+
     List<Replica> slaves() {
         return servers.get().slaves();
     }

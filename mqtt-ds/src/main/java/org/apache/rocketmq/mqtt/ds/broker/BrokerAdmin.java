@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
+import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo.HAConnectionRuntimeInfo;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicConfigRequestHeader;
 import org.apache.rocketmq.remoting.protocol.statictopic.TopicConfigAndQueueMapping;
@@ -112,6 +114,12 @@ public final class BrokerAdmin {
 
     /** Where the log ends on the master and on the slave that is furthest. Fails if the master does not answer. */
     public CompletionStage<CommitLogEnds> ends(Broker broker) {
+        if (broker.capabilities().tellsLogEnd()) {
+            return replication(broker)
+                    .thenApply(status -> new CommitLogEnds(
+                            status.getMasterCommitLogMaxOffset(),
+                            slaveEnds(status).max().orElse(-1)));
+        }
         return runtimeInfo(broker).thenCompose(ofMaster -> {
             CompletionStage<Long> furthest = CompletableFuture.completedStage(-1L);
             for (Replica slave : broker.slaves()) {
@@ -124,6 +132,27 @@ public final class BrokerAdmin {
             }
             return furthest.thenApply(ofSlave -> new CommitLogEnds(endOf(ofMaster), ofSlave));
         });
+    }
+
+    /** The offset up to which the master and all slaves in sync have the log; 0 while one of them is not connected. */
+    public CompletionStage<Long> confirmedEnd(Broker broker) {
+        return replication(broker)
+                .thenApply(status -> slaveEnds(status).count() < status.getInSyncSlaveNums()
+                        ? 0
+                        : slaveEnds(status).reduce(status.getMasterCommitLogMaxOffset(), Math::min));
+    }
+
+    private CompletionStage<HARuntimeInfo> replication(Broker broker) {
+        return connections
+                .callMaster(connections.pulls, broker, RequestCode.GET_BROKER_HA_STATUS, null)
+                .thenApply(response -> AsyncRemotingClient.body("replication of " + broker, response, HARuntimeInfo.class));
+    }
+
+    /** A controller elects only slaves that are in sync. */
+    private static LongStream slaveEnds(HARuntimeInfo status) {
+        return status.getHaConnectionInfo().stream()
+                .filter(HAConnectionRuntimeInfo::isInSync)
+                .mapToLong(HAConnectionRuntimeInfo::getSlaveAckOffset);
     }
 
     /** The end offsets of a commit log: of the master, and of the slave that is furthest, or -1 if none answers. */

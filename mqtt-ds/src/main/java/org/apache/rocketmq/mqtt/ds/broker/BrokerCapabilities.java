@@ -8,18 +8,37 @@ import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
 
-/** What the master of a broker supports. {@code indexesAfterFlush}: queues only get flushed messages. Immutable. */
+/**
+ * What the master of a broker supports. Immutable.
+ *
+ * @param indexesAfterFlush queues only get flushed messages
+ * @param indexesAfterSlaves queues only get messages that all slaves in sync have
+ * @param waitsForSlave a send is answered with success only if a slave has the message
+ */
 public record BrokerCapabilities(
         String version,
         List<Finding> findings,
         boolean hasLightQueues,
         boolean filtersByProperty,
         boolean indexesAfterFlush,
-        SendSupport sends) {
+        SendSupport sends,
+        boolean indexesAfterSlaves,
+        boolean waitsForSlave) {
 
     /** Until a broker is asked, it is assumed to meet all requirements. */
     static final BrokerCapabilities UNKNOWN =
             new BrokerCapabilities("unknown version", List.of(), true, true, false, SendSupport.UNKNOWN);
+
+    /** For a master that does not depend on slaves. */
+    public BrokerCapabilities(
+            String version,
+            List<Finding> findings,
+            boolean hasLightQueues,
+            boolean filtersByProperty,
+            boolean indexesAfterFlush,
+            SendSupport sends) {
+        this(version, findings, hasLightQueues, filtersByProperty, indexesAfterFlush, sends, false, false);
+    }
 
     static BrokerCapabilities of(BrokerFacts facts) {
         List<Finding> findings = Requirement.checkAll(facts);
@@ -29,7 +48,9 @@ public record BrokerCapabilities(
                 Finding.allowDelivery(findings),
                 !facts.hasConfiguration() || facts.isOn("enablePropertyFilter"),
                 facts.setting("flushDiskType").map("SYNC_FLUSH"::equals).orElse(false),
-                SendSupport.of(facts));
+                SendSupport.of(facts),
+                facts.isOn("enableControllerMode") && facts.isOn("allAckInSyncStateSet"),
+                facts.waitsForSlave());
     }
 
     /** Whether the broker may tell its replication status. */
@@ -47,6 +68,6 @@ public record BrokerCapabilities(
     }
 
     BrokerCapabilities withoutPropertyFilter() {
-        return new BrokerCapabilities(version, findings, hasLightQueues, false, indexesAfterFlush, sends);
+        return new BrokerCapabilities(version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);
     }
 }

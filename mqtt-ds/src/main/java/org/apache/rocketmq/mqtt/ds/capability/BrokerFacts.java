@@ -63,6 +63,23 @@ public record BrokerFacts(
         }
     }
 
+    /**
+     * Whether a master answers a send with success only if a slave has the message: see {@code CommitLog.handleHA} of
+     * RocketMQ. In controller mode it waits for the slaves that are in sync, and there may be none.
+     */
+    public boolean waitsForSlave() {
+        if (isOn("enableDLegerCommitLog")) {
+            return setting("dLegerPeers").orElse("").split(";", -1).length > 2;
+        }
+        if (!setting("brokerRole").orElse("").equals("SYNC_MASTER")
+                || isOn("enableControllerMode")
+                || isOn("duplicationEnable")) {
+            return false;
+        }
+        boolean isOf4 = release().filter(known -> known.isBefore(5, 0, 0)).isPresent();
+        return isOf4 || (number("inSyncReplicas") > 1 && (!isOn("enableAutoInSyncReplicas") || number("minInSyncReplicas") > 1));
+    }
+
     public Optional<BrokerVersion> release() {
         return BrokerVersion.parse(version);
     }

@@ -16,6 +16,9 @@ public record Finding(
     public static final String VERSION = "version";
     public static final String ACCESS = "access";
 
+    /** The setting of the gateway, not of a broker. */
+    private static final String WAIT_FOR_SLAVE = "waitForSlave";
+
     /** The setting for which {@link #text} adds a hint: it must not be changed without further steps. */
     static final String LIGHT_QUEUES = "enableLmq";
 
@@ -23,10 +26,21 @@ public record Finding(
     public enum Severity {
         /** The broker cannot deliver messages to devices. */
         NO_LIGHT_QUEUES,
-        /** The broker may lose messages for devices. */
+        /** The broker may lose or hold back messages of devices. */
         LOSES,
         /** The broker works, with a limit or at a cost. */
         ADVICE
+    }
+
+    /** The gateway waits for a slave of this master, and none stores its messages. */
+    public static Finding noSlave(BrokerFacts.Server master) {
+        return new Finding(
+                master,
+                WAIT_FOR_SLAVE,
+                "true",
+                "a slave that follows this master, or false in the gateway's settings",
+                Severity.LOSES,
+                "messages that this broker stores are not acknowledged");
     }
 
     public static boolean allowDelivery(List<Finding> findings) {

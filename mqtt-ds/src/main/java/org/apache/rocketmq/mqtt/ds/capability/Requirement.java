@@ -8,7 +8,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 
-/** The checks that a broker has to pass, in the order in which an operator should fix them. */
+/**
+ * The checks that a broker has to pass, in the order in which an operator should fix them. Other applications use the
+ * broker too, so no finding expects a setting that makes it less safe for them.
+ */
 public enum Requirement {
     RELEASE("a release whose light queues work", Requirement::release),
     LIGHT_QUEUES("light queues", Requirement::lightQueues),
@@ -19,10 +22,17 @@ public enum Requirement {
     PERMISSION("reading and writing", Requirement::permission),
     ACCESS("rights of the gateway's user", Requirement::access),
     KEY_INDEX("an index of keys", Requirement::keyIndex),
-    PROPERTY_FILTER("filters by property", Requirement::propertyFilter);
+    PROPERTY_FILTER("filters by property", Requirement::propertyFilter),
+    FAILOVER("a failover that keeps messages", Requirement::failover),
+    SLAVE_READS("slaves that can be read", Requirement::slaveReads),
+    RETENTION("messages are kept for absent devices", Requirement::retention),
+    LOCAL_LOG("messages stay on the broker's disk", Requirement::localLog);
 
     /** Expected limit of light queues: more than any deployment needs, since a light queue costs little. */
     static final int LIGHT_QUEUES_EXPECTED = 2_000_000;
+
+    /** As in RocketMQ's sample settings; its default is 72. */
+    private static final int HOURS_EXPECTED = 48;
 
     private static final int READ = 4;
     private static final int WRITE = 2;
@@ -104,7 +114,9 @@ public enum Requirement {
                 .map(release -> !release.isBefore(4, 9, 4) && release.isBefore(5, 0, 0))
                 .orElse(false);
         String why = "DLedger puts nothing into light queues in " + facts.versionText() + ", ";
-        return facts.isOn(key) && !knowsLightQueues ? noDelivery(facts, key, "true", "false", why) : Optional.empty();
+        return facts.isOn(key) && !knowsLightQueues
+                ? noDelivery(facts, key, "true", "other brokers for the topics of devices", why)
+                : Optional.empty();
     }
 
     private static Optional<Finding> queueStore(BrokerFacts facts) {
@@ -113,7 +125,7 @@ public enum Requirement {
                 facts.release().map(release -> release.isBefore(5, 3, 2)).orElse(false);
         String why = "RocksDB keeps no light queues in " + facts.versionText() + ", ";
         return type.equalsIgnoreCase("defaultRocksDB") && isOld
-                ? noDelivery(facts, "storeType", type, "default, or release 5.3.2 or later", why)
+                ? noDelivery(facts, "storeType", type, "release 5.3.2 or later", why)
                 : Optional.empty();
     }
 
@@ -139,10 +151,11 @@ public enum Requirement {
         String value = facts.setting(key).orElse("");
         int permission = number(value, READ | WRITE);
         if ((permission & READ) == 0) {
-            return noDelivery(facts, key, value, "6", "nothing can be read, ");
+            return noDelivery(facts, key, value, String.valueOf(permission | READ), "nothing can be read, ");
         }
-        return (permission & WRITE) == 0
-                ? advice(facts, key, value, "6", "messages of devices are stored at other brokers only")
+        String expected = "6 unless the broker is being drained";
+        return (permission & WRITE) == 0 && facts.server().isMaster()
+                ? advice(facts, key, value, expected, "messages of devices are stored at other brokers only")
                 : Optional.empty();
     }
 
@@ -163,24 +176,61 @@ public enum Requirement {
         if (isSwitchedOff(facts, key)) {
             return advice(facts, key, valueOf(facts, key), "true", meaning);
         }
-        // With these settings, messages that replicas have not confirmed are not in the index, and the broker does not
-        // report how many there are.
+        // Messages that replicas have not confirmed are not in the index, and the broker does not report how many.
         if (facts.isOn("duplicationEnable")) {
-            return advice(facts, "duplicationEnable", "true", "false", meaning);
-        }
-        if (facts.isOn("enableControllerMode") && facts.isOn("allAckInSyncStateSet")) {
-            return advice(facts, "allAckInSyncStateSet", "true", "false", meaning);
+            return advice(facts, "duplicationEnable", "true", "other brokers for the topics of devices", meaning);
         }
         // Without index files the key index is only in RocksDB, which is written later than the queues.
+        String expected = "true if the index files have all messages";
         return facts.setting("indexFileReadEnable")
                 .filter(value -> !Boolean.parseBoolean(value))
-                .flatMap(value -> advice(facts, "indexFileReadEnable", value, "true", meaning));
+                .flatMap(value -> advice(facts, "indexFileReadEnable", value, expected, meaning));
     }
 
     private static Optional<Finding> propertyFilter(BrokerFacts facts) {
         String key = "enablePropertyFilter";
         String meaning = "the gateway also reads the messages that it wrote itself";
         return isSwitchedOff(facts, key) ? advice(facts, key, valueOf(facts, key), "true", meaning) : Optional.empty();
+    }
+
+    /** Otherwise the master waits for no slave, and the controller may elect one that is behind. */
+    private static Optional<Finding> failover(BrokerFacts facts) {
+        String key = "allAckInSyncStateSet";
+        String meaning = "a failover can lose acknowledged messages of all applications";
+        return facts.isOn("enableControllerMode") && !facts.isOn(key)
+                ? advice(facts, key, valueOf(facts, key), "true", meaning)
+                : Optional.empty();
+    }
+
+    /** Slaves of RocketMQ 4.9 answer pulls in any case. */
+    private static Optional<Finding> slaveReads(BrokerFacts facts) {
+        String key = "slaveReadEnable";
+        boolean needsIt = !facts.server().isMaster()
+                && facts.release().filter(release -> !release.isBefore(5, 0, 0)).isPresent();
+        String meaning = "while the master is away, devices wait for the messages that it has stored";
+        return needsIt && isSwitchedOff(facts, key)
+                ? advice(facts, key, valueOf(facts, key), "true", meaning)
+                : Optional.empty();
+    }
+
+    private static Optional<Finding> retention(BrokerFacts facts) {
+        String key = "fileReservedTime";
+        String hours = valueOf(facts, key);
+        String expected = HOURS_EXPECTED + " or more if the disk has room";
+        String meaning = "a device that is away for more hours than that misses messages";
+        return number(hours, HOURS_EXPECTED) < HOURS_EXPECTED
+                ? advice(facts, key, hours, expected, meaning)
+                : Optional.empty();
+    }
+
+    /** Tiered storage keeps the queues of topics, but no light queues. */
+    private static Optional<Finding> localLog(BrokerFacts facts) {
+        String key = "messageStorePlugIn";
+        String expected = "fileReservedTime is longer than devices are away";
+        String meaning = "devices receive no messages from tiered storage, only those that are still on the disk";
+        return facts.setting(key)
+                .filter(plugIns -> plugIns.contains("TieredMessageStore"))
+                .flatMap(plugIns -> advice(facts, key, plugIns, expected, meaning));
     }
 
     /** The broker cannot deliver to devices. For a slave only an advice: it serves while the master is away. */

@@ -13,15 +13,18 @@ import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 /** The changes that the brokers need for a gateway. */
 final class BrokerSteps {
 
-    /** Settings that can be changed in broker.conf without losing data. DLedger and the store type cannot. */
+    /**
+     * Settings that get a command. The others are for the operator to weigh, because they change how the broker stores
+     * or replicates the messages of all applications.
+     */
     private static final Set<String> SETTINGS = Set.of(
             "enableLmq",
             "enableMultiDispatch",
             "maxLmqConsumeQueueNum",
             "brokerPermission",
             "messageIndexEnable",
-            "indexFileReadEnable",
-            "enablePropertyFilter");
+            "enablePropertyFilter",
+            "slaveReadEnable");
 
     /** A request that a broker refused because the user has no right to it. */
     record Denial(BrokerFacts broker, String answer) {}
@@ -30,9 +33,7 @@ final class BrokerSteps {
 
     /** The settings of one server of a broker, master or slave. */
     static Optional<Step> settings(BrokerFacts facts, List<Finding> findings, String nameServers) {
-        List<Finding> settings = findings.stream()
-                .filter(finding -> SETTINGS.contains(finding.key()))
-                .toList();
+        List<Finding> settings = findings.stream().filter(BrokerSteps::hasCommand).toList();
         if (settings.isEmpty()) {
             return Optional.empty();
         }
@@ -47,8 +48,23 @@ final class BrokerSteps {
                                 update(facts, settings, nameServers)));
     }
 
+    /** A broker that only lacks the permission to write is being drained, and must stay so. */
+    private static boolean hasCommand(Finding finding) {
+        boolean isDrained = "brokerPermission".equals(finding.key()) && finding.severity() == Finding.Severity.ADVICE;
+        return SETTINGS.contains(finding.key()) && !isDrained;
+    }
+
+    /** What the operator has to do first, so that the settings do not harm the broker. */
+    private static List<String> precautions(List<Finding> settings) {
+        return settings.stream().anyMatch(finding -> "maxLmqConsumeQueueNum".equals(finding.key()))
+                ? List.of(
+                        "Each light queue with messages costs the broker an open file and a memory map.",
+                        "First raise its ulimit -n and vm.max_map_count by the number of topic filters that you expect.")
+                : List.of();
+    }
+
     private static List<String> restart(BrokerFacts facts, List<Finding> settings, String nameServers) {
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(precautions(settings));
         lines.add("Stop the broker, and wait until its process has ended: it writes the positions when it stops.");
         copyOfPositions(facts).ifPresent(copy -> {
             lines.add("On its host, before it starts again, copy the positions of all consumer groups:");
@@ -87,7 +103,7 @@ final class BrokerSteps {
     }
 
     private static List<String> update(BrokerFacts facts, List<Finding> settings, String nameServers) {
-        List<String> lines = new ArrayList<>();
+        List<String> lines = new ArrayList<>(precautions(settings));
         lines.add("Commands that take effect at once:");
         settings.forEach(finding -> lines.add("  bin/mqadmin updateBrokerConfig -n " + nameServers + " -b "
                 + facts.server().address() + " -k " + finding.key() + " -v " + value(finding)));
@@ -126,6 +142,7 @@ final class BrokerSteps {
             lines.add(
                     "Add this entry to conf/plain_acl.yml of each broker, below accounts: (brokers read the changed file without a restart)");
             AccessRights.plainAclLines(named).forEach(line -> lines.add("  " + line));
+            lines.add("With admin: true the user may also change brokers. docs/existing-cluster.md tells how to do without.");
         } else {
             addCommands(denial, named, nameServers, lines);
         }

@@ -24,6 +24,8 @@ import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 /** Checks all brokers of a cluster with the settings of a gateway. One thread uses it, and waits for the brokers. */
 public final class ClusterCheck {
 
+    private static final String SLAVE = "a slave to wait for";
+
     private final StoreSettings settings;
     private final NameServers nameServers;
     private final ClusterInspection inspection;
@@ -96,6 +98,9 @@ public final class ClusterCheck {
             denied.putIfAbsent(known.server().cluster(), new Denial(known, known.refusal()));
         }
         if (known.server().isMaster()) {
+            if (settings.awaitSlave()) {
+                rows.add(slavesOf(known).isEmpty() ? row(SLAVE, Finding.noSlave(known.server())) : Row.passed(SLAVE));
+            }
             tryMessage(known, Finding.allowDelivery(findings), rows);
         }
         return new Section("broker " + known.server() + ", RocketMQ " + known.versionText(), rows);
@@ -111,20 +116,26 @@ public final class ClusterCheck {
                     ? Row.passed(requirement.description())
                     : Row.unknown(requirement.description(), "the broker does not tell");
         }
-        Finding found = finding.get();
-        String detail = found.key() + "=" + found.found() + " (expected: " + found.expected() + "): " + found.meaning();
-        return found.severity() == Finding.Severity.ADVICE
-                ? Row.advice(requirement.description(), detail)
-                : Row.failed(requirement.description(), detail);
+        return row(requirement.description(), finding.get());
     }
 
-    private void tryMessage(BrokerFacts master, boolean hasLightQueues, List<Row> rows) {
-        List<BrokerFacts> slaves = facts.values().stream()
+    private static Row row(String requirement, Finding found) {
+        String detail = found.key() + "=" + found.found() + " (expected: " + found.expected() + "): " + found.meaning();
+        return found.severity() == Finding.Severity.ADVICE
+                ? Row.advice(requirement, detail)
+                : Row.failed(requirement, detail);
+    }
+
+    private List<BrokerFacts> slavesOf(BrokerFacts master) {
+        return facts.values().stream()
                 .filter(each -> !each.server().isMaster())
                 .filter(each -> each.server().broker().equals(master.server().broker()))
                 .toList();
+    }
+
+    private void tryMessage(BrokerFacts master, boolean hasLightQueues, List<Row> rows) {
         LightQueueTrial trial = new LightQueueTrial(
-                inspection.trials(), nameServers.answering(), settings.dispatchTopic(), master, slaves);
+                inspection.trials(), nameServers.answering(), settings.dispatchTopic(), master, slavesOf(master));
         try {
             List<Row> tried = trial.run(hasLightQueues);
             if (!trial.denied().isEmpty()) {

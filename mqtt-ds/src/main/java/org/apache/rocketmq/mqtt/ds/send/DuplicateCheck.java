@@ -46,6 +46,7 @@ final class DuplicateCheck {
 
     private final BrokerCalls calls;
     private final Function<Broker, CompletionStage<?>> refresh;
+    private final ConfirmedEnds confirmedEnds;
     private final Scheduler scheduler;
     private final KeyScanner scanner;
     private final AtomicInteger running = new AtomicInteger();
@@ -61,6 +62,7 @@ final class DuplicateCheck {
             BrokerCalls calls, Function<Broker, CompletionStage<?>> refresh, Scheduler scheduler, Meters meters) {
         this.calls = calls;
         this.refresh = refresh;
+        this.confirmedEnds = new ConfirmedEnds(calls.admin());
         this.scheduler = scheduler;
         this.scanner = new KeyScanner(calls::pullFromMaster);
         this.checks = meters.counter("mqtt_store_searches");
@@ -177,13 +179,15 @@ final class DuplicateCheck {
 
     /** Waits until all sends before {@code since} are indexed or dropped. {@code end}: after the last one, or -1. */
     private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, long since, long end) {
-        return refresh.apply(broker).thenCompose(refreshed -> {
+        CompletionStage<Long> asked =
+                confirmedEnds.ask(broker).thenCompose(confirmed -> refresh.apply(broker).thenApply(done -> confirmed));
+        return asked.thenCompose(confirmed -> {
             BrokerProgress now = broker.progress();
             if (now == null || now.askedAtNanos() - since < 0) {
                 throw new GatewayException(Category.RETRY, broker + " does not report its progress");
             }
             long stored = end < 0 && now.hasStartedSendsBefore(since) ? now.end() : end;
-            if (stored >= 0 && now.dispatchedTo() >= stored) {
+            if (stored >= 0 && ConfirmedEnds.indexedTo(now, confirmed) >= stored) {
                 return CompletableFuture.completedStage(now);
             }
             if (System.nanoTime() - since > TIMEOUT_NANOS) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -52,6 +54,7 @@ public final class LmqMessageStore implements MessageStore {
     private final AtomicLong pendingBytes = new AtomicLong();
     private final ConcurrentMap<ClientId, PublisherSequence> sequences = new ConcurrentHashMap<>();
     private final Senders senders;
+    private final @Nullable ReplicationWaiter replication;
     private final BurstWriter bursts;
     private final ReplySender replies;
     private final Tracer tracer;
@@ -69,6 +72,7 @@ public final class LmqMessageStore implements MessageStore {
         this.parents = directories.parents();
         this.queues = directories.queues();
         this.tracer = tracer;
+        this.replication = settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null;
         SendContext context = new SendContext(
                 new ConcurrentHashMap<>(),
                 directories.topics(),
@@ -83,7 +87,7 @@ public final class LmqMessageStore implements MessageStore {
                 new PropertyRules(
                         directories.topics()::isCompacted, cluster.calls()::queueExists, System::nanoTime, meters),
                 new SendResultLog(meters, System::nanoTime),
-                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null);
+                replication);
         this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
@@ -95,6 +99,11 @@ public final class LmqMessageStore implements MessageStore {
 
     public record Directories(
             ParentTopics parents, TopicDirectory topics, QueueDirectory queues, RecentBursts bursts) {}
+
+    /** Names the masters at which messages wait for a slave in vain. */
+    public List<Finding> findings(Collection<Broker> masters) {
+        return replication == null ? List.of() : replication.findings(masters);
+    }
 
     @Override
     public CompletionStage<Void> append(Message message) {

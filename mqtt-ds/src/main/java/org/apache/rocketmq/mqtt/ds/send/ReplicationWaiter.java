@@ -2,38 +2,78 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.CommitLogEnds;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
+import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Delays the acknowledgement of messages that only a master has, until a slave has them, too. There is no timeout: the
  * publisher would send the message again, and it would be stored twice. {@code pendingMemory} limits the waiting
- * messages. Any thread; guarded by this.
+ * messages. Each broker has one open request at most. Any thread; guarded by this.
  */
 final class ReplicationWaiter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationWaiter.class);
-    private static final long PAUSE_MILLIS = 200;
+    private static final Backoff PAUSES = new Backoff(2, 500);
+
+    /** Requests in a row that end no wait, after which the operator is told. Their pauses add up to three seconds. */
+    static final int STALLED_AFTER = 14;
 
     private final Function<Broker, CompletionStage<CommitLogEnds>> ends;
     private final Scheduler scheduler;
-    private final Map<Broker, List<Waiting>> waiting = new HashMap<>();
+
+    /** A broker is polled as long as it has an entry. */
+    private final Map<Broker, Backlog> backlogs = new HashMap<>();
+
+    private static final class Backlog {
+        List<Waiting> messages = new ArrayList<>();
+        int fruitlessPolls;
+    }
 
     private static final class Waiting {
         final CompletableFuture<Void> copied = new CompletableFuture<>();
-        long end = -1; // a position of the master's commit log behind the message; -1: not known yet
+        final long position; // negative if the broker did not tell it
+        final String master;
+        final long logGeneration;
+        long end = -1; // an offset of the master's commit log behind the message; -1: not known yet
+        boolean hadAnswer;
+
+        Waiting(Broker broker, long position) {
+            this.position = position;
+            this.master = broker.address();
+            this.logGeneration = broker.logGeneration();
+        }
+
+        /** The log of another master can have other messages at the same offsets. */
+        boolean mayBeLost(Broker broker) {
+            return !broker.hasMaster() || !broker.address().equals(master) || broker.logGeneration() != logGeneration;
+        }
+
+        boolean isCopied(Broker broker, CommitLogEnds now) {
+            // A master may show a message late, and the first answer may be older than the message.
+            boolean isShown = position < 0 ? hadAnswer : broker.positionOf(now.master()) > position;
+            hadAnswer = true;
+            if (end < 0 && isShown) {
+                end = now.master();
+            }
+            return end >= 0 && end <= now.slave();
+        }
     }
 
     /** @param ends asks a broker for the ends of the commit logs of its master and slaves */
@@ -42,69 +82,71 @@ final class ReplicationWaiter {
         this.scheduler = scheduler;
     }
 
-    /** Completes when a slave has everything that the master has stored by now. */
-    CompletionStage<Void> await(Broker broker) {
-        Waiting message = new Waiting();
-        boolean first;
+    /** Completes when a slave has the message at a log position. Fails with RETRY if the master goes before that. */
+    CompletionStage<Void> await(Broker broker, long position) {
+        Waiting message = new Waiting(broker, position);
+        boolean isFirst;
         synchronized (this) {
-            List<Waiting> others = waiting.computeIfAbsent(broker, fresh -> new ArrayList<>());
-            first = others.isEmpty();
-            others.add(message);
+            isFirst = !backlogs.containsKey(broker);
+            backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message);
         }
-        if (first) {
+        if (isFirst) {
             poll(broker);
         }
         return message.copied;
     }
 
     private void poll(Broker broker) {
-        List<Waiting> polled;
-        synchronized (this) {
-            polled = List.copyOf(waiting.getOrDefault(broker, List.of()));
-        }
         ends.apply(broker).whenComplete((now, fault) -> {
             if (fault != null) {
                 LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
             }
-            List<Waiting> copied = fault == null ? removeCopied(broker, polled, now) : List.of();
-            copied.forEach(each -> each.copied.complete(null));
-            if (fault != null && !broker.hasMaster()) {
-                fail(broker);
-            }
-            if (isAnyWaiting(broker)) {
-                scheduler.after(PAUSE_MILLIS, () -> poll(broker));
-            }
+            removeFinished(broker, now).forEach(Runnable::run);
         });
     }
 
-    private synchronized List<Waiting> removeCopied(Broker broker, List<Waiting> polled, CommitLogEnds now) {
-        List<Waiting> copied = new ArrayList<>();
-        polled.forEach(each -> each.end = each.end < 0 ? now.master() : each.end);
-        Iterator<Waiting> all = waiting.getOrDefault(broker, List.of()).iterator();
-        while (all.hasNext()) {
-            Waiting each = all.next();
-            if (each.end >= 0 && each.end <= now.slave()) {
-                all.remove();
-                copied.add(each);
+    /** Returns the calls that end their waits, and plans the next request if other messages are left. */
+    private synchronized List<Runnable> removeFinished(Broker broker, @Nullable CommitLogEnds now) {
+        Backlog backlog = backlogs.getOrDefault(broker, new Backlog());
+        List<Runnable> finished = new ArrayList<>();
+        List<Waiting> left = new ArrayList<>();
+        for (Waiting each : backlog.messages) {
+            if (each.mayBeLost(broker)) {
+                finished.add(() -> each.copied.completeExceptionally(new GatewayException(
+                        Category.RETRY, broker + ": its master is away, and its slaves may lack the latest messages")));
+            } else if (now != null && each.isCopied(broker, now)) {
+                finished.add(() -> each.copied.complete(null));
+            } else {
+                left.add(each);
             }
         }
-        return copied;
+        backlog.messages = left;
+        backlog.fruitlessPolls = finished.isEmpty() ? backlog.fruitlessPolls + 1 : 0;
+        if (backlog.fruitlessPolls == STALLED_AFTER) {
+            LOG.error("{}", noSlave(broker));
+        }
+        if (left.isEmpty()) {
+            backlogs.remove(broker);
+        } else {
+            scheduler.after(PAUSES.pauseMillis(Math.max(0, backlog.fruitlessPolls - 1)), () -> poll(broker));
+        }
+        return finished;
     }
 
-    /** The master is gone, perhaps with the messages: their publishers must send them again. */
-    private void fail(Broker broker) {
-        List<Waiting> left;
-        synchronized (this) {
-            left = waiting.remove(broker);
-        }
-        if (left != null) {
-            GatewayException gone = new GatewayException(
-                    Category.RETRY, broker + " is away, and its slaves may lack the latest messages");
-            left.forEach(each -> each.copied.completeExceptionally(gone));
-        }
+    /** Names the masters that have no slave, or none that follows them. */
+    List<Finding> findings(Collection<Broker> masters) {
+        return masters.stream()
+                .filter(broker -> !broker.hasSlave() || isStalled(broker))
+                .map(ReplicationWaiter::noSlave)
+                .toList();
     }
 
-    private synchronized boolean isAnyWaiting(Broker broker) {
-        return !waiting.getOrDefault(broker, List.of()).isEmpty();
+    private synchronized boolean isStalled(Broker broker) {
+        Backlog backlog = backlogs.get(broker);
+        return backlog != null && backlog.fruitlessPolls >= STALLED_AFTER;
+    }
+
+    private static Finding noSlave(Broker broker) {
+        return Finding.noSlave(new Server("", broker.name(), MixAll.MASTER_ID, broker.address()));
     }
 }

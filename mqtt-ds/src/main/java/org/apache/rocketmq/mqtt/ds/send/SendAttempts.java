@@ -108,7 +108,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         Search search = started == null ? search(message, sought, queues, home) : started;
         return search.result().thenCompose(stored -> {
             if (stored.isPresent()) {
-                return CompletableFuture.completedStage(stored.get());
+                // While the master is away, only a slave can have answered.
+                return acknowledged(message, home, stored.get(), !stored.get().broker().hasMaster());
             }
             message.notFound(search.startedAt());
             return sendAlone(message, home);
@@ -204,22 +205,23 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     countIfElsewhere(home.broker());
                     context.rules().stored(message.properties, sent.properties());
                     context.log().stored(home.broker(), response);
-                    return acknowledged(message, home, response);
+                    Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
+                    boolean isAtSlave = response.result() == SendResult.STORED && home.broker().capabilities().waitsForSlave();
+                    return acknowledged(message, home, stored, isAtSlave);
                 });
     }
 
     /** Completes when the message may be acknowledged: at once, unless a slave must have it. */
-    private CompletionStage<Stored> acknowledged(Outgoing message, QueueAddress home, SendResponse response) {
-        Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
+    private CompletionStage<Stored> acknowledged(Outgoing message, QueueAddress home, Stored stored, boolean isAtSlave) {
         ReplicationWaiter replication = context.replication();
-        boolean lacksSlave = response.result() == SendResult.STORED_WITHOUT_SLAVE
-                || response.result() == SendResult.STORED_SLAVE_LATE;
-        if (replication == null || !lacksSlave) {
+        if (replication == null || isAtSlave || message.isAtMostOnce) {
             return CompletableFuture.completedStage(stored);
         }
-        return replication.await(home.broker()).handle((done, lost) -> {
+        return replication.await(stored.broker(), stored.position()).handle((done, lost) -> {
             if (lost != null) {
-                message.unanswered(home);
+                if (stored.broker().equals(home.broker())) {
+                    message.unanswered(home);
+                }
                 throw GatewayException.of(lost);
             }
             return stored;

@@ -49,6 +49,14 @@ public final class Brokers {
         broker.outage.update(Outage::end);
     }
 
+    public static void moveTo(Broker broker, String master) {
+        broker.moveTo(master);
+    }
+
+    public static void addSlave(Broker broker, String address) {
+        broker.listed(Map.of(0L, broker.address(), 1L, address), true);
+    }
+
     /** The name server does not list the broker any more. */
     public static void remove(Broker broker) {
         broker.listed(Map.of(), false);

@@ -216,6 +216,18 @@ public final class ScriptedServer implements AutoCloseable {
         return answers(RequestCode.GET_BROKER_HA_STATUS, request -> withBody(status));
     }
 
+    /** As a master of RocketMQ 5: the ends of its commit log and of that of its slave, which is in sync. */
+    public ScriptedServer replicates(long masterEnd, long slaveEnd) {
+        HARuntimeInfo.HAConnectionRuntimeInfo slave = new HARuntimeInfo.HAConnectionRuntimeInfo();
+        slave.setSlaveAckOffset(slaveEnd);
+        slave.setInSync(true);
+        HARuntimeInfo status = new HARuntimeInfo();
+        status.setMasterCommitLogMaxOffset(masterEnd);
+        status.setInSyncSlaveNums(1);
+        status.getHaConnectionInfo().add(slave);
+        return answers(RequestCode.GET_BROKER_HA_STATUS, request -> withBody(status));
+    }
+
     /** As a broker: stores what is sent, at this offset of its commit log. */
     public ScriptedServer storesAt(long commitLogOffset) {
         return answers(RequestCode.SEND_MESSAGE_V2, request -> {

@@ -20,6 +20,7 @@ class RequirementTest {
             messageIndexEnable=true
             maxLmqConsumeQueueNum=2000000
             brokerPermission=6
+            slaveReadEnable=true
             """;
 
     private static BrokerFacts facts(long id, String version, String settings, LightQueuePull pull) {
@@ -69,6 +70,13 @@ class RequirementTest {
                 "V5_5_0, duplicationEnable=true, duplicationEnable, ADVICE",
                 "V5_5_0, indexFileReadEnable=false, indexFileReadEnable, ADVICE",
                 "V5_5_0, enablePropertyFilter=false, enablePropertyFilter, ADVICE",
+                "V5_5_0, enableControllerMode=true, allAckInSyncStateSet, ADVICE",
+                "V5_5_0, allAckInSyncStateSet=false, -, -",
+                "V5_5_0, slaveReadEnable=false, -, -",
+                "V5_5_0, fileReservedTime=47, fileReservedTime, ADVICE",
+                "V5_5_0, fileReservedTime=48, -, -",
+                "V5_5_0, messageStorePlugIn=org.apache.rocketmq.tieredstore.TieredMessageStore, messageStorePlugIn, ADVICE",
+                "V5_5_0, messageStorePlugIn=, -, -",
             })
     void findsUnmetRequirements(String version, String setting, String key, Severity severity) {
         List<Finding> findings = check(version, setting == null ? "" : setting);
@@ -125,6 +133,43 @@ class RequirementTest {
         List<Finding> findings = Requirement.checkAll(facts(1, "V5_5_0", "enableLmq=false", LightQueuePull.UNKNOWN));
 
         assertThat(findings).extracting(Finding::severity).containsExactly(Severity.ADVICE);
+    }
+
+    @Test
+    void acceptsAControllerModeThatKeepsMessages() {
+        assertThat(check("V5_5_0", "enableControllerMode=true\nallAckInSyncStateSet=true")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"enableDLegerCommitLog=true", "duplicationEnable=true"})
+    void neverExpectsThatReplicationIsSwitchedOff(String setting) {
+        assertThat(check("V5_5_0", setting)).extracting(Finding::expected).containsExactly("other brokers for the topics of devices");
+    }
+
+    @Test
+    void findsThatASlaveOfRocketMq5RefusesPulls() {
+        assertThat(Requirement.checkAll(facts(1, "V5_5_0", "slaveReadEnable=false", LightQueuePull.UNKNOWN)))
+                .extracting(Finding::key)
+                .containsExactly("slaveReadEnable");
+        assertThat(Requirement.checkAll(facts(1, "V4_9_7", "slaveReadEnable=false", LightQueuePull.ANSWERED)))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "V4_9_7, brokerRole=SYNC_MASTER, true",
+        "V4_9_7, brokerRole=ASYNC_MASTER, false",
+        "V4_9_7, enableDLegerCommitLog=true dLegerPeers=n0-a:1;n1-b:1;n2-c:1, true",
+        "V4_9_7, brokerRole=SYNC_MASTER enableDLegerCommitLog=true dLegerPeers=n0-a:1, false",
+        "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=1, false",
+        "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=2, true",
+        "V5_5_0, brokerRole=ASYNC_MASTER inSyncReplicas=2, false",
+        "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=2 enableAutoInSyncReplicas=true minInSyncReplicas=1, false",
+        "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=2 enableControllerMode=true allAckInSyncStateSet=true, false"
+    })
+    void knowsWhetherAMasterWaitsForASlave(String version, String settings, boolean waits) {
+        assertThat(facts(0, version, settings.replace(' ', '\n'), LightQueuePull.ANSWERED).waitsForSlave())
+                .isEqualTo(waits);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,9 +82,27 @@ final class DuplicateCheckTest {
         assertThat(pauses.stream().filter(pause -> pause > LONG)).hasSize(1);
     }
 
+    /** Such a master reports an index that is not behind, while messages wait for the slave. */
+    @Test
+    void waitsUntilTheSlavesHaveConfirmedTheLogInControllerMode() throws Exception {
+        server.reports(
+                        Map.of("commitLogMaxOffset", "100", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
+                        "enableControllerMode=true\nallAckInSyncStateSet=true")
+                .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
+                .replicates(100, 60);
+        Broker broker = start();
+        assertThatThrownBy(() -> check(broker)).hasMessageContaining("has not indexed all stored messages");
+        server.replicates(100, 100);
+        assertThat(check(broker)).isEmpty();
+    }
+
     private Broker brokerWithoutMessages() throws Exception {
+        server.endsAt(100);
+        return start();
+    }
+
+    private Broker start() throws Exception {
         server.lists(Map.of("broker-a", server.address()))
-                .endsAt(100)
                 .answers(
                         RequestCode.QUERY_MESSAGE, request -> ScriptedServer.code(ResponseCode.QUERY_NOT_FOUND, "none"))
                 .answers(

@@ -103,12 +103,14 @@ final class SendAnswersTest {
         assertThat(meters.count("mqtt_store_retries")).isZero();
     }
 
-    @Test
-    void withAwaitSlaveAcknowledgesAMessageWhenTheSlaveHasIt() throws Exception {
+    /** A master of RocketMQ 5 with default settings answers with success although no slave has the message. */
+    @ParameterizedTest
+    @ValueSource(ints = {ResponseCode.SLAVE_NOT_AVAILABLE, ResponseCode.SUCCESS})
+    void withAwaitSlaveAcknowledgesAMessageWhenTheSlaveHasIt(int code) throws Exception {
         LmqMessageStore waits =
                 store(new TestSettings(names.address()).awaitingSlave().build());
         broker.endsAt(700);
-        script.add(stored(ResponseCode.SLAVE_NOT_AVAILABLE));
+        script.add(stored(code));
         CompletableFuture<Void> appended =
                 waits.append(message(Qos.AT_LEAST_ONCE)).toCompletableFuture();
         await().atMost(20, SECONDS).until(() -> slave.asked().size() >= 3);

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
+
+/**
+ * With {@code allAckInSyncStateSet}, a master indexes a message only when its slaves have it, and reports how far the
+ * index is behind that offset instead of the end of the log. This class asks for the offset. Callers share the request
+ * that is open: an early answer only makes them wait longer. Any thread; guarded by this.
+ */
+final class ConfirmedEnds {
+
+    private final BrokerAdmin admin;
+    private final Map<Broker, CompletableFuture<Long>> requests = new HashMap<>();
+
+    ConfirmedEnds(BrokerAdmin admin) {
+        this.admin = admin;
+    }
+
+    /** The commit-log offset up to which the broker may index messages, or an earlier one. */
+    CompletionStage<Long> ask(Broker broker) {
+        return broker.capabilities().indexesAfterSlaves()
+                ? request(broker)
+                : CompletableFuture.completedStage(Long.MAX_VALUE);
+    }
+
+    private synchronized CompletionStage<Long> request(Broker broker) {
+        return requests.compute(
+                broker,
+                (same, last) -> last == null || last.isDone() ? admin.confirmedEnd(broker).toCompletableFuture() : last);
+    }
+
+    /** All messages before the result are indexed. {@code confirmedEnd} must be from before the progress was asked for. */
+    static long indexedTo(BrokerProgress progress, long confirmedEnd) {
+        return progress.dispatchedTo() - Math.max(0, progress.end() - confirmedEnd);
+    }
+}
