@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
@@ -105,7 +106,11 @@ final class EventPublisherTest {
                 .sorted((a, b) -> Long.compare(a.getQueueOffset(), b.getQueueOffset()))
                 .toList();
         assertThat(events).extracting(MessageExt::getTags).containsExactly("connected", "disconnected");
-        assertThat(events).extracting(MessageExt::getMsgId).containsExactly("7-1", "7-3");
+        assertThat(events)
+                .extracting(event -> MessageClientIDSetter.getNearlyTimeFromID(event.getMsgId()).getTime())
+                .as("where tools of RocketMQ 4.9 begin to search for an id")
+                .allMatch(millis -> millis <= events.get(1).getStoreTimestamp());
+        assertThat(events).extracting(MessageExt::getMsgId).doesNotHaveDuplicates();
         assertThat(events.stream().map(MessageExt::getQueueId).distinct()).hasSize(1);
         assertThat(JsonParser.parseString(new String(events.get(0).getBody(), StandardCharsets.UTF_8))
                         .getAsJsonObject()

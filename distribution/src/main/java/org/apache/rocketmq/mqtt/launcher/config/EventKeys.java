@@ -24,9 +24,16 @@ final class EventKeys {
             .describe("HTTP server that receives the events as CloudEvents; switches `clientEvents` on.");
     static final Key<String> WEBHOOK_SECRET = EVENTS.secret("webhookSecret", secret())
             .describe("Signs these requests, so that the server can check them; `whsec_` and Base64, or any text.");
+    static final Key<String> WEBHOOK_TOKEN = EVENTS.secret("webhookToken", token())
+            .describe("Sent to that server as `Authorization: Bearer`.");
     static final Key<Boolean> WEBHOOK_REQUIRE_PERMISSION = EVENTS.key(
                     "webhookRequirePermission", "false", Syntax.flag())
             .describe("Whether events wait until that server has permitted them, see docs/events.md.");
+
+    private static Syntax<String> token() {
+        return new Syntax<>(
+                "printable ASCII without blanks", text -> Optional.of(text).filter(token -> token.matches("[!-~]*")));
+    }
 
     private static Syntax<String> secret() {
         String key = "whsec_(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?";

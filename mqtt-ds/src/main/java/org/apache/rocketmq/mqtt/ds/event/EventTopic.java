@@ -9,8 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -77,7 +76,7 @@ final class EventTopic implements EventSink {
     private Message message(ClientEvent event) {
         byte[] body = EventJson.write(event, gateway).getBytes(StandardCharsets.UTF_8);
         Message message = new Message(topic, EventJson.typeOf(event), ClientKey.of(event.client()), body);
-        MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, event.id());
+        MessageClientIDSetter.setUniqID(message); // tools of RocketMQ 4.9 read the time of a message from its id
         return message;
     }
 

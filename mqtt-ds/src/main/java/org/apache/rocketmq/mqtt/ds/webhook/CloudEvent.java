@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -13,13 +14,15 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
  * An event in the structured JSON format of CloudEvents 1.0.
  *
  * @param id the same if the event is sent again
+ * @param globalId also differs from those of other clusters, which count their events in the same way
  * @param millis when the event happened
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record CloudEvent(String id, long millis, byte[] body) {
+record CloudEvent(String id, String globalId, long millis, byte[] body) {
 
     static final String CONTENT_TYPE = "application/cloudevents+json; charset=utf-8";
 
+    private static final int HASH_DIGITS = 16;
     private static final String TYPE = "org.apache.rocketmq.mqtt.client.%s.v1";
 
     /**
@@ -47,7 +50,8 @@ record CloudEvent(String id, long millis, byte[] body) {
                                     field(data, "epoch").getAsLong(),
                                     field(data, "sequence").getAsLong()));
             event.add("data", data);
-            return new CloudEvent(id, storedAtMillis, event.toString().getBytes(StandardCharsets.UTF_8));
+            String globalId = id + "-" + LmqNames.sha256(text).substring(0, HASH_DIGITS);
+            return new CloudEvent(id, globalId, storedAtMillis, event.toString().getBytes(StandardCharsets.UTF_8));
         } catch (JsonParseException | IllegalStateException | NumberFormatException e) {
             throw new GatewayException(Category.REFUSED, "not an event of a gateway: " + text, e);
         }

@@ -38,11 +38,13 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private static final Duration CHECK = Duration.ofSeconds(1);
 
     private static final Set<Integer> INVALID_EVENT = Set.of(400, 413, 422);
+    private static final int UNAUTHORIZED = 401;
     private static final int GONE = 410;
     private static final int UNKNOWN_FORMAT = 415;
     private static final Set<Integer> BUSY = Set.of(429, 503);
 
     private final WebhookSettings settings;
+    private final AllowedRate rate;
     private final WebhookClient client;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
@@ -65,7 +67,8 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
 
     Webhook(WebhookSettings settings, Scheduler scheduler, LongSupplier nanoClock, Meters meters) {
         this.settings = settings;
-        this.client = new WebhookClient(settings);
+        this.rate = new AllowedRate(nanoClock);
+        this.client = new WebhookClient(settings, rate);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.busyUntil = new AtomicLong(nanoClock.getAsLong());
@@ -121,7 +124,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
                 dueAt = now;
                 nextPause = FIRST_PAUSE;
             }
-            long nanosLeft = Math.max(dueAt - now, busyUntil.get() - now);
+            long nanosLeft = Math.max(Math.max(dueAt - now, busyUntil.get() - now), rate.nanosLeft());
             if (isGone || nanosLeft > 0) {
                 long nanos = isGone ? CHECK.toNanos() : Math.min(nanosLeft, CHECK.toNanos());
                 scheduler.after(Duration.ofNanos(nanos).toMillis() + 1, this::sendWhenDue);
@@ -132,6 +135,10 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         }
 
         private void answered(@Nullable HttpResponse<Void> response, @Nullable Throwable fault) {
+            if (response == null && fault == null) { // an event of another queue was faster
+                sendWhenDue();
+                return;
+            }
             int status = response == null ? 0 : response.statusCode();
             if (status / 100 == 2) {
                 sent.increment();
@@ -183,8 +190,12 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
             long end = nanoClock.getAsLong() + pause.toNanos();
             busyUntil.accumulateAndGet(end, (old, wanted) -> wanted - old > 0 ? wanted : old);
         }
-        warn("status " + status
-                + (status == UNKNOWN_FORMAT ? " (expected: it reads " + CloudEvent.CONTENT_TYPE + ")" : ""));
+        String expectation = switch (status) {
+            case UNKNOWN_FORMAT -> " (expected: it reads " + CloudEvent.CONTENT_TYPE + ")";
+            case UNAUTHORIZED -> " (expected: it accepts webhookToken or webhookSecret)";
+            default -> "";
+        };
+        warn("status " + status + expectation);
     }
 
     private void warn(String problem) {

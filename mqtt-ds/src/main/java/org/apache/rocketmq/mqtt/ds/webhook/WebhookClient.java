@@ -39,14 +39,16 @@ final class WebhookClient implements AutoCloseable {
 
     private final WebhookSettings settings;
     private final WebhookSignature signature;
+    private final AllowedRate rate;
     private final ExecutorService executor;
     private final HttpClient client;
     private final LogThrottle log = new LogThrottle(System::nanoTime);
     /** The receiver has given permission, or has accepted an event without being asked to permit it. */
     private volatile boolean isPermitted;
 
-    WebhookClient(WebhookSettings settings) {
+    WebhookClient(WebhookSettings settings, AllowedRate rate) {
         this.settings = settings;
+        this.rate = rate;
         this.signature = WebhookSignature.of(settings.secret());
         this.executor = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-webhook"));
         this.client = HttpClient.newBuilder()
@@ -57,14 +59,15 @@ final class WebhookClient implements AutoCloseable {
                 .build();
     }
 
-    CompletableFuture<HttpResponse<Void>> send(CloudEvent event) {
+    /** Completes with null if the event was not sent, because the allowed rate is used up. */
+    CompletableFuture<@Nullable HttpResponse<Void>> send(CloudEvent event) {
         return CompletableFuture.completedFuture(settings.url().getHost())
                 .thenCompose(host -> CompletableFuture.runAsync(() -> WebhookAddress.check(host), executor))
                 .thenCompose(checked -> isPermitted ? CompletableFuture.completedFuture(null) : askForPermission())
                 .thenCompose(
-                        answer -> answer == null ? exchange(request(event)) : CompletableFuture.completedFuture(answer))
+                        answer -> answer == null && rate.tryRequest() ? exchange(request(event)) : CompletableFuture.completedFuture(answer))
                 .whenComplete((response, fault) -> {
-                    if (fault == null && response.statusCode() / 100 == 2) {
+                    if (response != null && response.statusCode() / 100 == 2) {
                         isPermitted = true;
                     }
                 });
@@ -82,6 +85,7 @@ final class WebhookClient implements AutoCloseable {
                 return response;
             }
             if (fault == null && isAllowed(response.headers())) {
+                response.headers().firstValue(AllowedRate.HEADER).ifPresent(rate::set);
                 isPermitted = true;
             } else {
                 String answer = fault == null ? "status " + response.statusCode() : fault.toString();
@@ -114,15 +118,16 @@ final class WebhookClient implements AutoCloseable {
                 .POST(BodyPublishers.ofByteArray(event.body()));
         if (!settings.secret().isEmpty()) {
             long seconds = System.currentTimeMillis() / 1_000;
-            request.header("webhook-id", event.id())
+            request.header("webhook-id", event.globalId())
                     .header("webhook-timestamp", Long.toString(seconds))
-                    .header("webhook-signature", signature.sign(event.id(), seconds, event.body()));
+                    .header("webhook-signature", signature.sign(event.globalId(), seconds, event.body()));
         }
         return request.build();
     }
 
     private HttpRequest.Builder requestTo() {
-        return HttpRequest.newBuilder(settings.url()).timeout(TIMEOUT).header(REQUEST_ORIGIN, ORIGIN);
+        HttpRequest.Builder request = HttpRequest.newBuilder(settings.url()).timeout(TIMEOUT).header(REQUEST_ORIGIN, ORIGIN);
+        return settings.token().isEmpty() ? request : request.header("Authorization", "Bearer " + settings.token());
     }
 
     /** The time-out of a request ends with the headers of the answer, so the body needs another. */

@@ -8,10 +8,15 @@ import java.net.URI;
  *
  * @param secret signs the events; empty: they are not signed
  * @param requiresPermission whether events wait until the receiver has permitted them
+ * @param token bearer token of all requests; empty: they have none
  */
-public record WebhookSettings(URI url, String secret, boolean requiresPermission) {
+public record WebhookSettings(URI url, String secret, boolean requiresPermission, String token) {
 
-    /** Omits the secret, and the URL, which may contain one. */
+    public WebhookSettings(URI url, String secret, boolean requiresPermission) {
+        this(url, secret, requiresPermission, "");
+    }
+
+    /** Omits the secret, the token, and the URL, which may contain one. */
     @Override
     public String toString() {
         return "WebhookSettings[host=" + url.getHost() + "]";

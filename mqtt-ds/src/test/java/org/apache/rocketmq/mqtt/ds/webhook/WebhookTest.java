@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
@@ -95,9 +98,65 @@ final class WebhookTest {
         assertThat(request.header("webhook-signature"))
                 .isEqualTo(WebhookSignature.of("a secret of the test")
                         .sign(
-                                "12-3",
+                                request.header("webhook-id"),
                                 Long.parseLong(request.header("webhook-timestamp")),
                                 request.body().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void givesEventsOfTwoClustersDifferentIdsInTheHeader() {
+        for (String event : List.of(EVENT, EVENT, EVENT.replace("22.123Z", "22.124Z"))) {
+            assertThat(send(event)).succeedsWithin(Duration.ofSeconds(30));
+        }
+        List<String> ids = receiver.received().stream().map(each -> each.header("webhook-id")).toList();
+        assertThat(ids.get(0)).startsWith("12-3-").isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
+    }
+
+    @Test
+    void sendsItsTokenWithEachRequest() {
+        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(receiver.received().get(0).headers()).doesNotContainKey("Authorization");
+        webhook.close();
+        WebhookSettings settings = new WebhookSettings(receiver.url(), "", false, "t0ken");
+        webhook = new Webhook(settings, scheduler, nanos::get, meters);
+
+        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
+
+        assertThat(receiver.questions().get(1).header("Authorization")).isEqualTo("Bearer t0ken");
+        assertThat(receiver.received().get(1).header("Authorization")).isEqualTo("Bearer t0ken");
+        assertThat(settings.toString()).doesNotContain("t0ken");
+    }
+
+    private void permitRate(String rate) {
+        receiver.answerQuestionWith(
+                new Receiver.Answer(200, WebhookClient.ALLOWED_ORIGIN, "*", AllowedRate.HEADER, rate));
+    }
+
+    @Test
+    void sendsNoMoreRequestsThanTheReceiverAllows() {
+        permitRate("120");
+        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
+        CompletableFuture<Void> second = send(EVENT);
+        CompletableFuture<Void> third = send(EVENT);
+        passPause(Duration.ofMillis(499));
+        assertThat(receiver.received()).hasSize(1);
+
+        passPause(Duration.ofMillis(1));
+        assertThat(second).succeedsWithin(Duration.ofSeconds(30));
+        awaitRetry();
+        assertThat(receiver.received()).hasSize(2);
+
+        passPause(Duration.ofMillis(500));
+        assertThat(third).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(requests("failed")).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"*", "0", "fast"})
+    void sendsAtAnyRateWithoutAValidLimit(String rate) {
+        permitRate(rate);
+        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     @Test
