@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
@@ -140,6 +143,18 @@ final class ConsoleTest {
 
         browser.await(".notice", "1 message is stored for the client again");
         assertThat(gateway.redelivered).containsExactly("pump/1 a/9");
+    }
+
+    @Test
+    void saysThatMessagesExpiredWhileAClientWasAway() throws Exception {
+        MessagesExpired expired = new MessagesExpired(new TopicFilter("old/#"), "b", 17);
+        gateway.history
+                .before(ClientEvents.UNUSED)
+                .messagesExpired(new ClientEvent(new ClientId("sleeper"), 1, 1, System.currentTimeMillis(), expired));
+        show("#/client?id=sleeper");
+
+        browser.await("main", "RocketMQ deleted 17 messages while the device was away.");
+        browser.await("td", "17 old/#");
     }
 
     @Test

@@ -14,8 +14,11 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
@@ -82,6 +85,18 @@ final class CtlTest {
 
         assertThat(run("clients", "show", "car/1")).isZero();
         assertThat(printed()).contains("denied by rules:").doesNotContain("latest events");
+    }
+
+    @Test
+    void showsHowManyMessagesOfAClientHaveExpired() {
+        MessagesExpired expired = new MessagesExpired(new TopicFilter("a/#"), "b", 17);
+        gateway.history
+                .before(ClientEvents.UNUSED)
+                .messagesExpired(new ClientEvent(new ClientId("car/1"), 1, 1, 1, expired));
+        for (String command : List.of("show", "events")) {
+            assertThat(run("clients", command, "car/1")).isZero();
+            assertThat(printed()).containsPattern("messagesExpired .*17 +a/#");
+        }
     }
 
     @Test

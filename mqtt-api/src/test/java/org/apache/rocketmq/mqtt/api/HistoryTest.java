@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Change;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -122,6 +123,23 @@ final class HistoryTest extends TwoGateways {
 
         assertThat(event.get("kind").getAsString()).isEqualTo("notSubscribed");
         assertThat(event.get("detail").getAsString()).isEqualTo("a/#");
+    }
+
+    @Test
+    void showsMessagesThatExpiredWhileTheClientWasAway() throws Exception {
+        two.history
+                .before(ClientEvents.UNUSED)
+                .messagesExpired(new ClientEvent(
+                        PUMP, 1, 1, System.currentTimeMillis(), new MessagesExpired(new TopicFilter("a/#"), "b", 17)));
+
+        JsonObject event = get("/clients/pump/events", "ClientEventPage")
+                .getAsJsonArray("items")
+                .get(0)
+                .getAsJsonObject();
+
+        assertThat(event.get("kind").getAsString()).isEqualTo("messagesExpired");
+        assertThat(event.get("detail").getAsString()).isEqualTo("a/#");
+        assertThat(event.get("count").getAsLong()).isEqualTo(17);
     }
 
     @Test

@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -107,7 +107,9 @@ final class EventPublisherTest {
                 .toList();
         assertThat(events).extracting(MessageExt::getTags).containsExactly("connected", "disconnected");
         assertThat(events)
-                .extracting(event -> MessageClientIDSetter.getNearlyTimeFromID(event.getMsgId()).getTime())
+                .extracting(event -> MessageClientIDSetter.getNearlyTimeFromID(event.getMsgId())
+                        .toInstant()
+                        .toEpochMilli())
                 .as("where tools of RocketMQ 4.9 begin to search for an id")
                 .allMatch(millis -> millis <= events.get(1).getStoreTimestamp());
         assertThat(events).extracting(MessageExt::getMsgId).doesNotHaveDuplicates();

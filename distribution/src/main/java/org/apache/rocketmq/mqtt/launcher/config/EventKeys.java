@@ -24,8 +24,8 @@ final class EventKeys {
             .describe("HTTP server that receives the events as CloudEvents; switches `clientEvents` on.");
     static final Key<String> WEBHOOK_SECRET = EVENTS.secret("webhookSecret", secret())
             .describe("Signs these requests, so that the server can check them; `whsec_` and Base64, or any text.");
-    static final Key<String> WEBHOOK_TOKEN = EVENTS.secret("webhookToken", token())
-            .describe("Sent to that server as `Authorization: Bearer`.");
+    static final Key<String> WEBHOOK_TOKEN =
+            EVENTS.secret("webhookToken", token()).describe("Sent to that server as `Authorization: Bearer`.");
     static final Key<Boolean> WEBHOOK_REQUIRE_PERMISSION = EVENTS.key(
                     "webhookRequirePermission", "false", Syntax.flag())
             .describe("Whether events wait until that server has permitted them, see docs/events.md.");

@@ -188,7 +188,10 @@ public record Settings(
     private static EventPublisher.Settings events(Validation checked) {
         Optional<WebhookSettings> webhook = checked.get(EventKeys.WEBHOOK_URL)
                 .map(url -> new WebhookSettings(
-                        url, checked.get(EventKeys.WEBHOOK_SECRET), checked.get(EventKeys.WEBHOOK_REQUIRE_PERMISSION), checked.get(EventKeys.WEBHOOK_TOKEN)));
+                        url,
+                        checked.get(EventKeys.WEBHOOK_SECRET),
+                        checked.get(EventKeys.WEBHOOK_REQUIRE_PERMISSION),
+                        checked.get(EventKeys.WEBHOOK_TOKEN)));
         boolean isStored = checked.get(EventKeys.CLIENT_EVENTS) || webhook.isPresent();
         return new EventPublisher.Settings(
                 isStored ? checked.get(EventKeys.CLIENT_EVENTS_TOPIC) : "", checked.get(EventKeys.STATISTICS), webhook);

@@ -65,7 +65,7 @@ final class Commands {
                     List.of("ID"),
                     "/clients/{id}/events",
                     List.of("limit"),
-                    List.of("at", "kind", "gateway", "address", "reason", "otherAddress", "detail"),
+                    List.of("at", "kind", "gateway", "address", "reason", "otherAddress", "count", "detail"),
                     "recent connections of a client, why they ended, and what the rules denied"),
             Command.list(
                     "clients inflight",

@@ -11,7 +11,7 @@ record RecentEvents(ApiClient api) {
 
     private static final int SHOWN = 6;
     private static final List<String> EVENTS =
-            List.of("at", "kind", "address", "reason", "otherAddress", "detail", "gateway");
+            List.of("at", "kind", "address", "reason", "otherAddress", "count", "detail", "gateway");
     private static final List<String> DENIALS = List.of("at", "action", "topic", "count", "rule");
 
     /** @param path of the client */

@@ -14,12 +14,13 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the latest connects, disconnects, failed subscriptions and dead letters of this gateway in memory, some 10 MB at
+ * Keeps the latest connects, disconnects, failed subscriptions, expired messages and dead letters of this gateway in memory, some 10 MB at
  * most. Safe for any thread.
  */
 public final class ClientHistory {
@@ -98,6 +99,7 @@ public final class ClientHistory {
         if (event.change() instanceof Connected
                 || event.change() instanceof Disconnected
                 || event.change() instanceof NotSubscribed
+                || event.change() instanceof MessagesExpired
                 || event.change() instanceof DeadLetter) {
             events.add(event);
         }

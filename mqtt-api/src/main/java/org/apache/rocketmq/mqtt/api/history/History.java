@@ -66,6 +66,11 @@ public record History(
             }
 
             @Override
+            public void messagesExpired(ClientEvent event) {
+                events.add(event);
+            }
+
+            @Override
             public void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {
                 changesOf(isStored).started(client, filter, from);
             }

@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -58,7 +59,8 @@ public final class HistoryResource {
     /**
      * An event of a client.
      *
-     * @param kind connected, disconnected, notSubscribed or deadLetter
+     * @param kind connected, disconnected, notSubscribed, messagesExpired or deadLetter
+     * @param count of the messages that have expired
      * @param otherAddress from where the client connected again, if that ended the connection
      */
     record Event(
@@ -71,7 +73,8 @@ public final class HistoryResource {
             @Nullable String reason,
             @Nullable String detail,
             @Nullable String otherAddress,
-            @Nullable String otherGateway) {}
+            @Nullable String otherGateway,
+            @Nullable Long count) {}
 
     record EventPage(List<Event> items, List<Denial> denials, List<Unreached> unreached) {}
 
@@ -173,6 +176,7 @@ public final class HistoryResource {
         String reason = null;
         String detail = null;
         Successor other = null;
+        Long count = null;
         if (event.change() instanceof Connected connected) {
             address = connected.connection().address();
         } else if (event.change() instanceof Disconnected disconnected) {
@@ -184,6 +188,10 @@ public final class HistoryResource {
         } else if (event.change() instanceof NotSubscribed failed) {
             kind = "notSubscribed";
             detail = failed.filter().value();
+        } else if (event.change() instanceof MessagesExpired expired) {
+            kind = "messagesExpired";
+            detail = expired.filter() == null ? null : expired.filter().value();
+            count = expired.messages();
         } else if (event.change() instanceof DeadLetter letter) {
             kind = "deadLetter";
             detail = letter.topic().value() + ": " + letter.reason();
@@ -198,7 +206,8 @@ public final class HistoryResource {
                 reason,
                 detail,
                 other == null || other.address().isEmpty() ? null : other.address(),
-                other == null ? null : other.gateway());
+                other == null ? null : other.gateway(),
+                count);
     }
 
     private static ToIntFunction<Reconnects> valueOf(@Nullable String by) {

@@ -38,6 +38,11 @@ public record ClientEventListeners(List<ClientEvents> listeners) implements Clie
     }
 
     @Override
+    public void messagesExpired(ClientEvent event) {
+        listeners.forEach(listener -> listener.messagesExpired(event));
+    }
+
+    @Override
     public void subscriptionStarted(ClientId client, boolean isStored, TopicFilter filter, StartPoint from) {
         listeners.forEach(listener -> listener.subscriptionStarted(client, isStored, filter, from));
     }

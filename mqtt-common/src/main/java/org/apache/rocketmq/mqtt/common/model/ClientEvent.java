@@ -67,6 +67,14 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
     /** RocketMQ or the metadata did not answer, or no broker has light queues: a subscription failed. Only for operators. */
     public record NotSubscribed(TopicFilter filter) implements Change {}
 
+    /**
+     * A broker deleted messages of the session while the client was away. Only for operators.
+     *
+     * @param filter null for messages that were sent directly to the client, or that waited to be sent again
+     * @param messages at least so many
+     */
+    public record MessagesExpired(@Nullable TopicFilter filter, String broker, long messages) implements Change {}
+
     /** A message was moved to the client's dead-letter queue, because the client did not acknowledge it. */
     public record DeadLetter(TopicName topic, Qos qos, String reason) implements Change {}
 

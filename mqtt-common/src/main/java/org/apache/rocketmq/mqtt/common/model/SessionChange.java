@@ -39,6 +39,13 @@ public sealed interface SessionChange {
         }
     }
 
+    /**
+     * The session has had no entry of a queue from this offset on, except those sent ahead. It holds until the position
+     * moves. A broker forgets the log positions of expired messages, so only the offset tells how many a session missed.
+     * A store gets this change only if it stores {@link SentAhead}.
+     */
+    record ReachedOffset(QueueName queue, String broker, long offset) implements SessionChange {}
+
     /** A message of QoS 1 or 2 was sent and is in flight. */
     record Sent(Delivery delivery) implements SessionChange {}
 

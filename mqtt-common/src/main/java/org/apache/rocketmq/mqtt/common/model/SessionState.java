@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param options options of the subscriptions that have any
  * @param sentAhead for light queues that have any, the messages at or after the position that were sent: ascending log
  *     positions by broker
+ * @param offsets queue offsets by broker, where they are known: see {@link SessionChange.ReachedOffset}
  */
 public record SessionState(
         Map<TopicFilter, Qos> subscriptions,
@@ -25,7 +26,8 @@ public record SessionState(
         List<Delivery> inflight,
         Map<Integer, String> received,
         Map<TopicFilter, SubscriptionOptions> options,
-        Map<QueueName, Map<String, List<Long>>> sentAhead) {
+        Map<QueueName, Map<String, List<Long>>> sentAhead,
+        Map<QueueName, Map<String, Long>> offsets) {
 
     public static final SessionState EMPTY = new SessionState(Map.of(), Map.of(), List.of(), Map.of());
 
@@ -36,6 +38,7 @@ public record SessionState(
         received = Map.copyOf(received);
         options = Map.copyOf(options);
         sentAhead = Map.copyOf(sentAhead);
+        offsets = Map.copyOf(offsets);
     }
 
     /** A session that has sent nothing beyond its positions. */
@@ -45,7 +48,7 @@ public record SessionState(
             List<Delivery> inflight,
             Map<Integer, String> received,
             Map<TopicFilter, SubscriptionOptions> options) {
-        this(subscriptions, positions, inflight, received, options, Map.of());
+        this(subscriptions, positions, inflight, received, options, Map.of(), Map.of());
     }
 
     /** A session without subscription options. */
@@ -84,16 +87,18 @@ public record SessionState(
         return ascending;
     }
 
-    /** Returns the state as earlier releases know it, which send messages beyond the positions again. */
+    /** Returns the state as earlier releases know it, which know no offsets and send messages beyond the positions again. */
     public SessionState withoutSentAhead() {
-        return sentAhead.isEmpty() ? this : new SessionState(subscriptions, positions, inflight, received, options);
+        return sentAhead.isEmpty() && offsets.isEmpty()
+                ? this
+                : new SessionState(subscriptions, positions, inflight, received, options);
     }
 
     /** Returns the state with the given positions of queues that have none yet. */
     public SessionState withMissing(Map<QueueName, StartPoint> starts) {
         Map<QueueName, StartPoint> all = new HashMap<>(starts);
         all.putAll(positions);
-        return new SessionState(subscriptions, all, inflight, received, options, sentAhead);
+        return new SessionState(subscriptions, all, inflight, received, options, sentAhead, offsets);
     }
 
     public SessionState after(List<SessionChange> changes) {
@@ -103,7 +108,9 @@ public record SessionState(
         Map<Integer, String> newReceived = new HashMap<>(received);
         Map<TopicFilter, SubscriptionOptions> newOptions = new HashMap<>(options);
         Map<QueueName, Map<String, List<Long>>> newAhead = new HashMap<>(sentAhead);
+        Map<QueueName, Map<String, Long>> newOffsets = new HashMap<>(offsets);
         for (SessionChange change : changes) {
+            changeOffsets(change, newPositions, newOffsets);
             if (change instanceof SessionChange.Subscribed subscribed) {
                 newSubscriptions.put(subscribed.filter(), subscribed.qos());
                 newPositions.putIfAbsent(subscribed.queue(), subscribed.from());
@@ -144,7 +151,27 @@ public record SessionState(
                 newReceived.remove(forgotten.packetId());
             }
         }
-        return new SessionState(newSubscriptions, newPositions, newInflight, newReceived, newOptions, newAhead);
+        return new SessionState(
+                newSubscriptions, newPositions, newInflight, newReceived, newOptions, newAhead, newOffsets);
+    }
+
+    /** @param positions before the change */
+    private static void changeOffsets(
+            SessionChange change, Map<QueueName, StartPoint> positions, Map<QueueName, Map<String, Long>> all) {
+        if (change instanceof SessionChange.Unsubscribed unsubscribed) {
+            all.remove(unsubscribed.queue());
+        } else if (change instanceof SessionChange.ReachedOffset reached && positions.containsKey(reached.queue())) {
+            Map<String, Long> byBroker = new HashMap<>(all.getOrDefault(reached.queue(), Map.of()));
+            byBroker.put(reached.broker(), reached.offset());
+            all.put(reached.queue(), Map.copyOf(byBroker));
+        } else if (change instanceof SessionChange.Moved moved
+                && positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
+            all.computeIfPresent(moved.queue(), (queue, before) -> {
+                Map<String, Long> others = new HashMap<>(before);
+                others.remove(moved.broker());
+                return others.isEmpty() ? null : Map.copyOf(others);
+            });
+        }
     }
 
     /** Keeps only what is at or after the position, and nothing of a queue that the session does not read. */

@@ -39,6 +39,9 @@ public interface ClientEvents {
     /** Tells that a subscription failed, see {@link ClientEvent.NotSubscribed}. These events are not published. */
     default void notSubscribed(ClientEvent event) {}
 
+    /** See {@link ClientEvent.MessagesExpired}. These events are not published. */
+    default void messagesExpired(ClientEvent event) {}
+
     /**
      * Tells that a client got a subscription that it did not have. These events have no order, and are not published.
      *

@@ -96,6 +96,16 @@ public interface LightQueues {
             return false;
         }
 
+        /** Asks a broker for the offset behind the last entry of the queue; -1 if the store cannot tell it. */
+        default CompletionStage<Long> endOffset(String broker) {
+            return CompletableFuture.completedStage(-1L);
+        }
+
+        /** How many entries of the queue a broker has deleted from an offset on. */
+        default CompletionStage<Long> expiredFrom(String broker, long offset) {
+            return CompletableFuture.completedStage(0L);
+        }
+
         @Override
         void close();
     }

@@ -75,8 +75,8 @@ public interface SessionStore {
     }
 
     /**
-     * Whether the store accepts {@link SessionChange.SentAhead}. If not, a client can get the messages of the last moments
-     * of a connection again.
+     * Whether the store accepts {@link SessionChange.SentAhead} and {@link SessionChange.ReachedOffset}. If not, a client
+     * can get the messages of the last moments of a connection again, and those that expire while it is away are not counted.
      */
     default boolean storesSentAhead() {
         return false;

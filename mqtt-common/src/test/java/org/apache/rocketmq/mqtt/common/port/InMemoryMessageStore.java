@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -171,10 +172,30 @@ public final class InMemoryMessageStore implements MessageStore, LightQueues, Re
             }
 
             @Override
+            public CompletionStage<Long> endOffset(String broker) {
+                return ask(queue, broker, InMemoryQueue::endOffset);
+            }
+
+            @Override
+            public CompletionStage<Long> expiredFrom(String broker, long offset) {
+                return ask(queue, broker, found -> found.expiredFrom(offset));
+            }
+
+            @Override
             public void close() {
                 InMemoryMessageStore.this.close(watch);
             }
         };
+    }
+
+    /** The answer is 0 if the broker does not have the queue. */
+    private synchronized CompletionStage<Long> ask(
+            QueueName queue, String broker, ToLongFunction<InMemoryQueue> question) {
+        return CompletableFuture.completedStage(brokers.stream()
+                .filter(each -> each.name().equals(broker))
+                .flatMap(each -> each.find(queue).stream())
+                .mapToLong(question)
+                .sum());
     }
 
     private synchronized boolean isExpected(Watch watch, String broker) {

@@ -101,6 +101,14 @@ public final class InMemoryQueue implements SharedQueue {
         firstKept = offset;
     }
 
+    synchronized long endOffset() {
+        return log.size();
+    }
+
+    synchronized long expiredFrom(long offset) {
+        return Math.max(0, firstKept - offset);
+    }
+
     /** Lets the next calls fail. */
     public synchronized void failNext(int times) {
         failures = times;
@@ -151,6 +159,7 @@ public final class InMemoryQueue implements SharedQueue {
             return fail();
         }
         return CompletableFuture.completedStage(log.stream()
+                .skip(window.size() == 0 ? firstKept : Math.min(firstKept, window.first()))
                 .filter(message -> message.commitLogOffset() >= mark)
                 .findFirst()
                 .map(StoredMessage::offset)

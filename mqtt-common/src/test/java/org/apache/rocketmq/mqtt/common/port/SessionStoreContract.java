@@ -99,6 +99,29 @@ public abstract class SessionStoreContract {
     }
 
     @Test
+    void keepsAQueueOffsetUntilThePositionMoves() {
+        Claim claim = claim(false).claim();
+        write(claim, subscribed(topic, "q"));
+        done(sessions.release(
+                claim,
+                List.of(
+                        new SessionChange.Moved(QUEUE, "b", 100),
+                        new SessionChange.ReachedOffset(QUEUE, "a", 0),
+                        new SessionChange.ReachedOffset(QUEUE, "b", 7),
+                        new SessionChange.ReachedOffset(new QueueName("not-read"), "b", 5))));
+
+        Claimed second = claim(false);
+        assertThat(second.state().offsets()).isEqualTo(Map.of(QUEUE, Map.of("a", 0L, "b", 7L)));
+        write(second.claim(), new SessionChange.Moved(QUEUE, "b", 100), new SessionChange.Moved(QUEUE, "a", 1L << 40));
+
+        Claimed third = claim(false);
+        assertThat(third.state().offsets()).isEqualTo(Map.of(QUEUE, Map.of("b", 7L)));
+        write(third.claim(), new SessionChange.Unsubscribed(new TopicFilter(topic), QUEUE), subscribed(topic, "q"));
+
+        assertThat(claim(false).state().offsets()).isEmpty();
+    }
+
+    @Test
     void keepsWhatWasSentAheadUntilThePositionPassesIt() {
         assertThat(sessions.storesSentAhead()).isTrue();
         Claim claim = claim(false).claim();

@@ -43,6 +43,8 @@ final class Cursor {
     private long generation;
 
     private long sentUpTo = -1;
+    /** The queue offset that belongs to {@link #sentUpTo}. */
+    private long sentUpToOffset;
     /** Log position where the subscription starts; 0 as soon as a message behind it was passed. */
     private long startPosition;
 
@@ -97,6 +99,11 @@ final class Cursor {
     /** Log position behind the last message that was passed in the queue; -1 if there is none. */
     long sentUpTo() {
         return sentUpTo;
+    }
+
+    /** The offset behind the last entry that was passed; -1 while none from the start position on was passed. */
+    long reachedOffset() {
+        return sentUpTo > from ? sentUpToOffset : -1;
     }
 
     /** How many messages are in the queue behind the last one that was passed. Entries before the window are estimated. */
@@ -195,6 +202,7 @@ final class Cursor {
     private void pass(long position, boolean staysInEntry) {
         offset += staysInEntry ? 0 : 1;
         sentUpTo = position + 1;
+        sentUpToOffset = offset;
         seenNext = -1;
         sentAhead.removeBefore(sentUpTo);
     }

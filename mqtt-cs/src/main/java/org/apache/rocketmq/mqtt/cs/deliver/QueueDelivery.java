@@ -83,6 +83,11 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
     }
 
+    /** See {@link Cursor#reachedOffset}. */
+    long reachedOffset() {
+        return cursor == null ? -1 : cursor.reachedOffset();
+    }
+
     long backlog() {
         return cursor == null ? 0 : cursor.backlog();
     }

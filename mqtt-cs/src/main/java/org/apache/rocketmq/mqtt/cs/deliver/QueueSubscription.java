@@ -44,6 +44,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Brokers whose messages of QoS 0 from the absence were reported as missed. */
     private List<String> missedAt = List.of();
 
+    /** Queue offsets by broker that were learnt in this connection: see {@link ExpiryCheck}. */
+    private Map<String, Long> offsets = Map.of();
+
     /** How many callers have paused the delivery. */
     private int pauses;
 
@@ -327,6 +330,24 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** How many messages are in the queue behind the last one that was read. */
     public long backlog() {
         return deliveries.stream().mapToLong(QueueDelivery::backlog).sum();
+    }
+
+    /** The session has had no entry at a broker from this offset on, unless the cursor passes it. */
+    void learnOffset(String broker, long offset) {
+        Map<String, Long> changed = new HashMap<>(offsets);
+        changed.put(broker, offset);
+        offsets = Map.copyOf(changed);
+    }
+
+    /** The offsets by broker that have changed in this connection. */
+    Map<String, Long> reachedOffsets() {
+        Map<String, Long> reached = new HashMap<>(offsets);
+        for (QueueDelivery delivery : deliveries) {
+            if (delivery.reachedOffset() >= 0) {
+                reached.merge(delivery.broker(), delivery.reachedOffset(), Math::max);
+            }
+        }
+        return reached;
     }
 
     QueuePosition position() {

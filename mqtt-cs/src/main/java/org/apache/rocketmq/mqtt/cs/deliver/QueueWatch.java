@@ -179,6 +179,10 @@ final class QueueWatch implements QueueListener {
         return interest.expectsMessages(broker);
     }
 
+    Interest interest() {
+        return interest;
+    }
+
     private boolean covers(StartPoint wanted) {
         // A broker that is missing in one of the two start points has position 0 there.
         return from.marks().keySet().stream().allMatch(broker -> from.at(broker) <= wanted.at(broker));

@@ -3,10 +3,13 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -86,6 +89,9 @@ public final class SessionDelivery {
     private void attach(QueueSubscription subscription) {
         subscriptions.add(subscription);
         context.loop.attach(subscription);
+        if (!subscription.isResumed()) {
+            new ExpiryCheck(context).begin(subscription);
+        }
     }
 
     /** Ends a subscription. Its messages in flight stay in flight [MQTT-3.10.4-3]. */
@@ -106,6 +112,19 @@ public final class SessionDelivery {
             state.sentAhead(subscription.queue)
                     .forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
         }
+    }
+
+    /** Counts, logs and reports the messages of the resumed subscriptions that brokers have deleted meanwhile. */
+    public void countExpired(SessionState state, Consumer<MessagesExpired> listener) {
+        subscriptions.forEach(each -> new ExpiryCheck(context).resume(each, state, listener));
+    }
+
+    /** Adds to the last changes of the session what {@link #countExpired} needs. To be called before {@link #close}. */
+    public List<SessionChange> withOffsets(List<SessionChange> unwritten) {
+        List<SessionChange> offsets = new ExpiryCheck(context).lastChanges(subscriptions);
+        return offsets.isEmpty()
+                ? unwritten
+                : Stream.concat(unwritten.stream(), offsets.stream()).toList();
     }
 
     /**

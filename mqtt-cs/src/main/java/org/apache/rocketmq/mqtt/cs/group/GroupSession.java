@@ -201,6 +201,7 @@ final class GroupSession implements Outlet, SessionOwner {
         listener.ready(this, state.inflight().stream().map(Delivery::source).collect(Collectors.toSet()));
         started.resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE);
         started.skipSent(state);
+        started.countExpired(state, expired -> {}); // a group has no events
         started.resume(state.inflight());
     }
 
@@ -376,7 +377,7 @@ final class GroupSession implements Outlet, SessionOwner {
         if (writer == null || delivery == null) {
             ownership.cancel();
         } else {
-            List<SessionChange> unwritten = writer.close();
+            List<SessionChange> unwritten = delivery.withOffsets(writer.close());
             delivery.close();
             if (routed) {
                 loop.ports().routes().remove(name.filter());

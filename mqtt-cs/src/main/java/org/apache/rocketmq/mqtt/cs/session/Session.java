@@ -159,6 +159,7 @@ final class Session {
             delivery.resumeRetries(retries, absence);
         }
         delivery.skipSent(state);
+        delivery.countExpired(state, events::messagesExpired);
         delivery.resume(state.inflight()); // with the options of the subscriptions
     }
 
@@ -247,7 +248,7 @@ final class Session {
     }
 
     private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
-        List<SessionChange> unwritten = writer.close();
+        List<SessionChange> unwritten = delivery.withOffsets(writer.close());
         try {
             delivery.close(); // first, so that no subscription has to search its part in a long list
             subscriptions.close();

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Granted;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.NotSubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
@@ -130,6 +131,12 @@ final class SessionEvents {
         node.meters().subscriptionsFailed.increment();
         if (events.areUsed()) {
             events.notSubscribed(event(new NotSubscribed(request.wanted.filter())));
+        }
+    }
+
+    void messagesExpired(MessagesExpired expired) {
+        if (events.areUsed()) {
+            events.messagesExpired(event(expired));
         }
     }
 

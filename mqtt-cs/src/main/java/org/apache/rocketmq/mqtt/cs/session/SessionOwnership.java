@@ -281,7 +281,7 @@ public final class SessionOwnership {
             registered.permit.end();
         }
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
-        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : changes);
+        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : withoutOffsets(changes));
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
             unwritten.ended(held, loop);
@@ -302,6 +302,13 @@ public final class SessionOwnership {
                 () -> untilDone(last, some -> sessions.end(held, some))
                         .thenCompose(due -> due.map(owned -> node.wills().publishEnded(owned, loop))
                                 .orElse(CompletableFuture.completedStage(null))));
+    }
+
+    /** The next connection finds its offsets by itself, and its CONNACK should not wait until they are written. */
+    private static List<SessionChange> withoutOffsets(List<SessionChange> changes) {
+        return changes.stream()
+                .filter(change -> !(change instanceof SessionChange.ReachedOffset))
+                .toList();
     }
 
     private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {

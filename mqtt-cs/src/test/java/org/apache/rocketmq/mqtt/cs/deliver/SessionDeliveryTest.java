@@ -207,23 +207,27 @@ final class SessionDeliveryTest {
     @Test
     void countsMessagesThatTheBrokerHasDeleted() {
         client.subscribe("a", 0);
+        store("a", 0, 0, 1);
+        assertThat(client.received()).isEqualTo(qos0("a", 0, 1));
         client.setWritable(false);
-        store("a", 0, 0, 50);
+        store("a", 0, 1, 50);
         queueOf("a").expireBefore(20);
         client.setWritable(true);
         assertThat(client.received()).isEqualTo(qos0("a", 20, 50));
-        assertThat(fakes.meters.discarded("expired_at_broker")).isEqualTo(20);
+        assertThat(fakes.meters.discarded("expired_at_broker")).isEqualTo(19);
     }
 
     @Test
     void deliversDeletedMessagesFromTheWindow() {
         client.subscribe("a", 0);
+        store("a", 0, 0, 1);
+        assertThat(client.received()).isEqualTo(qos0("a", 0, 1));
         client.setWritable(false);
-        store("a", 0, 0, 50);
+        store("a", 0, 1, 50);
         queueOf("a").expireBefore(50);
         client.setWritable(true);
         assertThat(client.received()).isEqualTo(qos0("a", 42, 50));
-        assertThat(fakes.meters.discarded("expired_at_broker")).isEqualTo(42);
+        assertThat(fakes.meters.discarded("expired_at_broker")).isEqualTo(41);
     }
 
     @Test

@@ -66,8 +66,8 @@ final class LastChangesTest {
         assertThat(read.of(1L << 40)).hasSize(10);
         assertThat(read.of(7)).isEmpty();
         assertThat(last.changes().stream().map(Object::getClass).distinct())
-                .as("all but Taken and ExpiresAfter")
-                .hasSize(SessionChange.class.getPermittedSubclasses().length - 2);
+                .as("all but Taken, ExpiresAfter and ReachedOffset")
+                .hasSize(SessionChange.class.getPermittedSubclasses().length - 3);
     }
 
     @Test

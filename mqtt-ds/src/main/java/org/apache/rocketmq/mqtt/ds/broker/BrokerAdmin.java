@@ -145,7 +145,8 @@ public final class BrokerAdmin {
     private CompletionStage<HARuntimeInfo> replication(Broker broker) {
         return connections
                 .callMaster(connections.pulls, broker, RequestCode.GET_BROKER_HA_STATUS, null)
-                .thenApply(response -> AsyncRemotingClient.body("replication of " + broker, response, HARuntimeInfo.class));
+                .thenApply(response ->
+                        AsyncRemotingClient.body("replication of " + broker, response, HARuntimeInfo.class));
     }
 
     /** A controller elects only slaves that are in sync. */

@@ -68,6 +68,7 @@ public record BrokerCapabilities(
     }
 
     BrokerCapabilities withoutPropertyFilter() {
-        return new BrokerCapabilities(version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);
+        return new BrokerCapabilities(
+                version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);
     }
 }

@@ -77,7 +77,9 @@ public record BrokerFacts(
             return false;
         }
         boolean isOf4 = release().filter(known -> known.isBefore(5, 0, 0)).isPresent();
-        return isOf4 || (number("inSyncReplicas") > 1 && (!isOn("enableAutoInSyncReplicas") || number("minInSyncReplicas") > 1));
+        return isOf4
+                || (number("inSyncReplicas") > 1
+                        && (!isOn("enableAutoInSyncReplicas") || number("minInSyncReplicas") > 1));
     }
 
     public Optional<BrokerVersion> release() {

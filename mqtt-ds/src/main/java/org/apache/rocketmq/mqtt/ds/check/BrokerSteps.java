@@ -33,7 +33,8 @@ final class BrokerSteps {
 
     /** The settings of one server of a broker, master or slave. */
     static Optional<Step> settings(BrokerFacts facts, List<Finding> findings, String nameServers) {
-        List<Finding> settings = findings.stream().filter(BrokerSteps::hasCommand).toList();
+        List<Finding> settings =
+                findings.stream().filter(BrokerSteps::hasCommand).toList();
         if (settings.isEmpty()) {
             return Optional.empty();
         }
@@ -142,7 +143,8 @@ final class BrokerSteps {
             lines.add(
                     "Add this entry to conf/plain_acl.yml of each broker, below accounts: (brokers read the changed file without a restart)");
             AccessRights.plainAclLines(named).forEach(line -> lines.add("  " + line));
-            lines.add("With admin: true the user may also change brokers. docs/existing-cluster.md tells how to do without.");
+            lines.add(
+                    "With admin: true the user may also change brokers. docs/existing-cluster.md tells how to do without.");
         } else {
             addCommands(denial, named, nameServers, lines);
         }

@@ -225,6 +225,23 @@ record QueueReader(
         return queue.broker().offsetSearches().run(() -> new QueueOffsetSearch(calls, queue, position).run());
     }
 
+    /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */
+    CompletionStage<Long> endOffset() {
+        return queue.broker()
+                .offsetSearches()
+                .run(() -> calls.maxOffsetIfExists(queue))
+                .thenApply(end -> end.orElse(0L));
+    }
+
+    /** How many entries have expired from an offset on, which is before the end. */
+    CompletionStage<Long> expiredFrom(long offset) {
+        return queue.broker().offsetSearches().run(() -> pull(offset, 1, 0)).thenApply(response -> {
+            long firstKept = Math.max(
+                    response.min(), response.next() - response.messages().size());
+            return Math.max(0, Math.min(firstKept, response.max()) - offset);
+        });
+    }
+
     /** Reads one message by its log position, which stays valid when the offsets of the queue change. */
     CompletionStage<Optional<StoredMessage>> readAt(long offset, long position) {
         if (offset < 0) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -27,7 +28,7 @@ final class SubscribedQueue {
     private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet(1);
     private volatile Map<Broker, SharedQueueReader> readers = Map.of();
     /** The brokers that are being asked whether a resumed subscriber has missed messages. Changed under this. */
-    private volatile List<String> searchedAt = List.of();
+    private volatile List<Search> searches = List.of();
 
     private boolean closed; // guarded by this
 
@@ -36,6 +37,9 @@ final class SubscribedQueue {
         /** @param start earliest log position that a subscriber needs */
         SharedQueueReader create(SubscribedQueue queue, Broker broker, long start);
     }
+
+    /** @param end of the queue, when the search is over */
+    private record Search(String broker, CompletableFuture<Long> end) {}
 
     SubscribedQueue(QueueName name, ReaderFactory factory) {
         this.name = name;
@@ -92,7 +96,7 @@ final class SubscribedQueue {
 
     /** See {@link LightQueues.Interest#expectsMessages}. */
     boolean expectsMessages(Subscriber subscriber, String broker) {
-        if (searchedAt.contains(broker)) { // read first: a search that finds messages opens the reader before it ends
+        if (searchAt(broker) != null) { // read first: a search that finds messages opens the reader before it ends
             return true;
         }
         Map<Broker, SharedQueueReader> now = readers;
@@ -106,14 +110,36 @@ final class SubscribedQueue {
         return false;
     }
 
-    private synchronized void setSearched(Broker broker, boolean isRunning) {
-        List<String> changed = new ArrayList<>(searchedAt);
-        if (isRunning) {
-            changed.add(broker.name());
-        } else {
-            changed.remove(broker.name());
+    private @Nullable Search searchAt(String broker) {
+        List<Search> now = searches;
+        for (int i = 0; i < now.size(); i++) {
+            if (now.get(i).broker.equals(broker)) {
+                return now.get(i);
+            }
         }
-        searchedAt = List.copyOf(changed);
+        return null;
+    }
+
+    private synchronized void setRunning(Search search, boolean isRunning) {
+        List<Search> changed = new ArrayList<>(searches);
+        if (isRunning) {
+            changed.add(search);
+        } else {
+            changed.remove(search);
+        }
+        searches = List.copyOf(changed);
+    }
+
+    /** See {@link LightQueues.Interest#expiredFrom}. Needs no request of its own for most queues of a returning fleet. */
+    CompletionStage<Long> expiredFrom(Broker broker, QueueReader reader, long offset) {
+        SharedQueueReader shared = readers.get(broker);
+        if (shared != null && shared.hasReadMessages() && shared.window().first() <= offset) {
+            return CompletableFuture.completedStage(0L); // the subscriber gets them from the window
+        }
+        Search search = searchAt(broker.name());
+        CompletionStage<Long> end = search == null ? reader.endOffset() : search.end;
+        return end.thenCompose(
+                known -> known > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
     }
 
     /** Reads messages that were not announced. Does nothing before the end of the broker's commit log is known. */
@@ -143,7 +169,8 @@ final class SubscribedQueue {
             return;
         }
         long generation = reader.logGeneration();
-        setSearched(broker, true);
+        Search search = new Search(broker.name(), new CompletableFuture<>());
+        setRunning(search, true);
         signalChange();
         CompletionStage<Found> unused = reader.locate(earliestStart(broker, ArrivalListener.UNKNOWN))
                 .whenComplete((found, fault) -> {
@@ -152,8 +179,13 @@ final class SubscribedQueue {
                     } else if (!found.isAtEnd()) {
                         checkFrom(broker, new Start(found.offset(), found.from(), generation));
                     }
-                    setSearched(broker, false);
+                    setRunning(search, false);
                     signalNothingNew();
+                    if (fault == null) {
+                        search.end.complete(found.end());
+                    } else {
+                        search.end.completeExceptionally(fault);
+                    }
                 });
     }
 

@@ -149,12 +149,16 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry) {
-        Broker broker = cluster.broker(entry.broker());
+        return ask(entry.broker(), broker -> reader(entry.queue(), broker).readAt(entry.offset(), entry.place()));
+    }
+
+    private <T> CompletionStage<T> ask(String name, Function<Broker, CompletionStage<T>> request) {
+        Broker broker = cluster.broker(name);
         if (broker == null) {
             return CompletableFuture.failedStage(new GatewayException(
-                    Category.RETRY, "broker " + entry.broker() + " is unknown (expected: listed by a name server)"));
+                    Category.RETRY, "broker " + name + " is unknown (expected: listed by a name server)"));
         }
-        return reader(entry.queue(), broker).readAt(entry.offset(), entry.place());
+        return request.apply(broker);
     }
 
     private SubscribedQueue join(QueueName name, SubscribedQueue.Subscriber subscriber) {
@@ -180,6 +184,16 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             @Override
             public boolean expectsMessages(String broker) {
                 return joined.expectsMessages(subscriber, broker);
+            }
+
+            @Override
+            public CompletionStage<Long> endOffset(String name) {
+                return ask(name, broker -> reader(joined.name(), broker).endOffset());
+            }
+
+            @Override
+            public CompletionStage<Long> expiredFrom(String name, long offset) {
+                return ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset));
             }
 
             @Override

@@ -33,7 +33,9 @@ final class ConfirmedEnds {
     private synchronized CompletionStage<Long> request(Broker broker) {
         return requests.compute(
                 broker,
-                (same, last) -> last == null || last.isDone() ? admin.confirmedEnd(broker).toCompletableFuture() : last);
+                (same, last) -> last == null || last.isDone()
+                        ? admin.confirmedEnd(broker).toCompletableFuture()
+                        : last);
     }
 
     /** All messages before the result are indexed. {@code confirmedEnd} must be from before the progress was asked for. */

@@ -179,8 +179,9 @@ final class DuplicateCheck {
 
     /** Waits until all sends before {@code since} are indexed or dropped. {@code end}: after the last one, or -1. */
     private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, long since, long end) {
-        CompletionStage<Long> asked =
-                confirmedEnds.ask(broker).thenCompose(confirmed -> refresh.apply(broker).thenApply(done -> confirmed));
+        CompletionStage<Long> asked = confirmedEnds
+                .ask(broker)
+                .thenCompose(confirmed -> refresh.apply(broker).thenApply(done -> confirmed));
         return asked.thenCompose(confirmed -> {
             BrokerProgress now = broker.progress();
             if (now == null || now.askedAtNanos() - since < 0) {

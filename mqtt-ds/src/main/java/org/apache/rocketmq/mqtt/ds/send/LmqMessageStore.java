@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.ds.capability.Finding;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,7 +26,9 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -72,7 +72,8 @@ public final class LmqMessageStore implements MessageStore {
         this.parents = directories.parents();
         this.queues = directories.queues();
         this.tracer = tracer;
-        this.replication = settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null;
+        this.replication =
+                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null;
         SendContext context = new SendContext(
                 new ConcurrentHashMap<>(),
                 directories.topics(),

@@ -109,7 +109,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return search.result().thenCompose(stored -> {
             if (stored.isPresent()) {
                 // While the master is away, only a slave can have answered.
-                return acknowledged(message, home, stored.get(), !stored.get().broker().hasMaster());
+                return acknowledged(
+                        message, home, stored.get(), !stored.get().broker().hasMaster());
             }
             message.notFound(search.startedAt());
             return sendAlone(message, home);
@@ -206,13 +207,15 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     context.rules().stored(message.properties, sent.properties());
                     context.log().stored(home.broker(), response);
                     Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
-                    boolean isAtSlave = response.result() == SendResult.STORED && home.broker().capabilities().waitsForSlave();
+                    boolean isAtSlave = response.result() == SendResult.STORED
+                            && home.broker().capabilities().waitsForSlave();
                     return acknowledged(message, home, stored, isAtSlave);
                 });
     }
 
     /** Completes when the message may be acknowledged: at once, unless a slave must have it. */
-    private CompletionStage<Stored> acknowledged(Outgoing message, QueueAddress home, Stored stored, boolean isAtSlave) {
+    private CompletionStage<Stored> acknowledged(
+            Outgoing message, QueueAddress home, Stored stored, boolean isAtSlave) {
         ReplicationWaiter replication = context.replication();
         if (replication == null || isAtSlave || message.isAtMostOnce) {
             return CompletableFuture.completedStage(stored);

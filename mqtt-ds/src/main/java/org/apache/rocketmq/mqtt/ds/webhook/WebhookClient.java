@@ -64,8 +64,9 @@ final class WebhookClient implements AutoCloseable {
         return CompletableFuture.completedFuture(settings.url().getHost())
                 .thenCompose(host -> CompletableFuture.runAsync(() -> WebhookAddress.check(host), executor))
                 .thenCompose(checked -> isPermitted ? CompletableFuture.completedFuture(null) : askForPermission())
-                .thenCompose(
-                        answer -> answer == null && rate.tryRequest() ? exchange(request(event)) : CompletableFuture.completedFuture(answer))
+                .thenCompose(answer -> answer == null && rate.tryRequest()
+                        ? exchange(request(event))
+                        : CompletableFuture.completedFuture(answer))
                 .whenComplete((response, fault) -> {
                     if (response != null && response.statusCode() / 100 == 2) {
                         isPermitted = true;
@@ -126,7 +127,8 @@ final class WebhookClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder requestTo() {
-        HttpRequest.Builder request = HttpRequest.newBuilder(settings.url()).timeout(TIMEOUT).header(REQUEST_ORIGIN, ORIGIN);
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(settings.url()).timeout(TIMEOUT).header(REQUEST_ORIGIN, ORIGIN);
         return settings.token().isEmpty() ? request : request.header("Authorization", "Bearer " + settings.token());
     }
 

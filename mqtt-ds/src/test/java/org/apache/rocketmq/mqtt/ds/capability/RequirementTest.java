@@ -137,13 +137,16 @@ class RequirementTest {
 
     @Test
     void acceptsAControllerModeThatKeepsMessages() {
-        assertThat(check("V5_5_0", "enableControllerMode=true\nallAckInSyncStateSet=true")).isEmpty();
+        assertThat(check("V5_5_0", "enableControllerMode=true\nallAckInSyncStateSet=true"))
+                .isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"enableDLegerCommitLog=true", "duplicationEnable=true"})
     void neverExpectsThatReplicationIsSwitchedOff(String setting) {
-        assertThat(check("V5_5_0", setting)).extracting(Finding::expected).containsExactly("other brokers for the topics of devices");
+        assertThat(check("V5_5_0", setting))
+                .extracting(Finding::expected)
+                .containsExactly("other brokers for the topics of devices");
     }
 
     @Test
@@ -168,7 +171,8 @@ class RequirementTest {
         "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=2 enableControllerMode=true allAckInSyncStateSet=true, false"
     })
     void knowsWhetherAMasterWaitsForASlave(String version, String settings, boolean waits) {
-        assertThat(facts(0, version, settings.replace(' ', '\n'), LightQueuePull.ANSWERED).waitsForSlave())
+        assertThat(facts(0, version, settings.replace(' ', '\n'), LightQueuePull.ANSWERED)
+                        .waitsForSlave())
                 .isEqualTo(waits);
     }
 

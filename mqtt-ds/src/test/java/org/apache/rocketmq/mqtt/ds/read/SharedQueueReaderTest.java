@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.common.message.MessageDecoder;
@@ -55,6 +56,7 @@ final class SharedQueueReaderTest {
             meters);
 
     private volatile List<Long> queue = List.of(); // commit-log offsets of its messages
+    private volatile long firstKept;
     private volatile boolean holds = true;
     private volatile long pulledFrom = -1;
     private Broker broker;
@@ -177,6 +179,32 @@ final class SharedQueueReaderTest {
     }
 
     @Test
+    void countsTheEntriesThatHaveExpiredFromAnOffsetOn() throws Exception {
+        queue = List.of(99_000L, 99_100L, 99_200L, 99_300L);
+        firstKept = 3;
+        assertThat(done(calls.expiredFrom(1))).isEqualTo(2);
+        assertThat(done(calls.expiredFrom(3))).isZero();
+        firstKept = 4;
+        assertThat(done(calls.expiredFrom(1))).isEqualTo(3);
+    }
+
+    @Test
+    void aReturningSubscriberOfAnUnchangedQueueNeedsNoRequestForExpiredEntries() throws Exception {
+        CompletableFuture<Void> asked = new CompletableFuture<>();
+        server.answers(RequestCode.GET_MAX_OFFSET, request -> {
+            asked.orTimeout(20, SECONDS).join();
+            return end(request);
+        });
+        subscribed.add(returning(99_000));
+        subscribed.readMissed(broker, calls);
+        CompletionStage<Long> expired = subscribed.expiredFrom(broker, calls, 0);
+        asked.complete(null);
+        assertThat(done(expired)).isZero();
+        assertThat(searches()).isEqualTo(1);
+        assertThat(server.asked()).doesNotContain(RequestCode.QUERY_CONSUME_QUEUE);
+    }
+
+    @Test
     void aNewSubscriberOfAnIdleQueueNeedsNoSearch() throws Exception {
         holds = false;
         readThreeMessages();
@@ -244,10 +272,13 @@ final class SharedQueueReaderTest {
             int to = Math.min(now.size(), from + asked.getMaxMsgNums());
             RemotingCommand answer = RemotingCommand.createResponseCommand(PullMessageResponseHeader.class);
             PullMessageResponseHeader header = (PullMessageResponseHeader) answer.readCustomHeader();
-            header.setMinOffset(0L);
+            header.setMinOffset(firstKept);
             header.setMaxOffset((long) now.size());
             header.setSuggestWhichBrokerId(0L);
-            if (from > now.size()) {
+            if (from < firstKept) {
+                answer.setCode(ResponseCode.PULL_OFFSET_MOVED);
+                header.setNextBeginOffset(firstKept);
+            } else if (from > now.size()) {
                 answer.setCode(ResponseCode.PULL_OFFSET_MOVED);
                 header.setNextBeginOffset((long) now.size());
             } else {

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +21,8 @@ import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WebhookTest {
 
@@ -108,7 +108,9 @@ final class WebhookTest {
         for (String event : List.of(EVENT, EVENT, EVENT.replace("22.123Z", "22.124Z"))) {
             assertThat(send(event)).succeedsWithin(Duration.ofSeconds(30));
         }
-        List<String> ids = receiver.received().stream().map(each -> each.header("webhook-id")).toList();
+        List<String> ids = receiver.received().stream()
+                .map(each -> each.header("webhook-id"))
+                .toList();
         assertThat(ids.get(0)).startsWith("12-3-").isEqualTo(ids.get(1)).isNotEqualTo(ids.get(2));
     }
 

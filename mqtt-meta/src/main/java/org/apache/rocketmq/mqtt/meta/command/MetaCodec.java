@@ -72,13 +72,16 @@ public final class MetaCodec {
     private static final Codec<Delivery> DELIVERY_5 = delivery(MESSAGE_5);
     private static final Codec<Map<QueueName, StartPoint>> POSITIONS = map(QUEUE, START);
     private static final Codec<SubscriptionOptions> OPTIONS = record(SubscriptionOptions.class, FLAG, FLAG, SMALL);
+    private static final Codec<Map<QueueName, Map<String, List<Long>>>> SENT_AHEAD =
+            map(QUEUE, map(TEXT, Codec.ASCENDING));
 
     public static final Codec<SessionState> STATE = Codec.versions(
             "session state",
             List.of(
-                    state(DELIVERY, absent(Map.of()), absent(Map.of())),
-                    state(DELIVERY_5, map(FILTER, OPTIONS), absent(Map.of())),
-                    state(DELIVERY_5, map(FILTER, OPTIONS), map(QUEUE, map(TEXT, Codec.ASCENDING)))));
+                    state(DELIVERY, absent(Map.of()), absent(Map.of()), absent(Map.of())),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), absent(Map.of()), absent(Map.of())),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, absent(Map.of())),
+                    state(DELIVERY_5, map(FILTER, OPTIONS), SENT_AHEAD, map(QUEUE, map(TEXT, NUMBER)))));
 
     /** The format belongs to the commands that contain changes, and to their version. */
     private static final Codec<List<SessionChange>> CHANGES =
@@ -88,6 +91,7 @@ public final class MetaCodec {
             changes5().codec().list();
     private static final Codec<List<SessionChange>> CHANGES_AHEAD = changes5()
             .add(11, SessionChange.SentAhead.class, QUEUE, TEXT, Codec.ASCENDING)
+            .add(12, SessionChange.ReachedOffset.class, QUEUE, TEXT, NUMBER)
             .codec()
             .list();
 
@@ -241,9 +245,17 @@ public final class MetaCodec {
     private static Codec<SessionState> state(
             Codec<Delivery> delivery,
             Codec<Map<TopicFilter, SubscriptionOptions>> options,
-            Codec<Map<QueueName, Map<String, List<Long>>>> sentAhead) {
+            Codec<Map<QueueName, Map<String, List<Long>>>> sentAhead,
+            Codec<Map<QueueName, Map<String, Long>>> offsets) {
         return record(
-                SessionState.class, map(FILTER, QOS), POSITIONS, delivery.list(), map(SMALL, TEXT), options, sentAhead);
+                SessionState.class,
+                map(FILTER, QOS),
+                POSITIONS,
+                delivery.list(),
+                map(SMALL, TEXT),
+                options,
+                sentAhead,
+                offsets);
     }
 
     private static Union<SessionChange> changes(Codec<SubscriptionOptions> options, Codec<Delivery> delivery) {

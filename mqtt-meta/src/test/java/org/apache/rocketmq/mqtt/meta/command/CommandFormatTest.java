@@ -113,6 +113,11 @@ final class CommandFormatTest {
                         new Claim(new ClientId("c"), 9),
                         List.of(new SessionChange.SentAhead(new QueueName("q"), "b", List.of(300L, 305L)))),
                 "0303" + "01630000000000000009" + "01" + "0b" + "0171" + "0162" + "02ac0205");
+        assertBytes(
+                new Command.ReleaseSession(
+                        new Claim(new ClientId("c"), 9),
+                        List.of(new SessionChange.ReachedOffset(new QueueName("q"), "b", 300))),
+                "0303" + "01630000000000000009" + "01" + "0c" + "0171" + "0162" + "ac02");
     }
 
     @Test

@@ -114,7 +114,7 @@ public final class Samples {
     }
 
     public SessionChange change() {
-        return switch (random.nextInt(isMqtt5 ? 11 : 8)) {
+        return switch (random.nextInt(isMqtt5 ? 12 : 8)) {
             case 0 ->
                 new SessionChange.Subscribed(
                         filter(),
@@ -140,6 +140,7 @@ public final class Samples {
                                 .sorted()
                                 .boxed()
                                 .toList());
+            case 10 -> new SessionChange.ReachedOffset(queue(), "b" + random.nextInt(3), random.nextInt(1000));
             default -> new SessionChange.Taken(delivery(), client(), 1 + random.nextInt(100), packetId());
         };
     }

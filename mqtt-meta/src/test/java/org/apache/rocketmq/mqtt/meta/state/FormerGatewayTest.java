@@ -107,6 +107,7 @@ final class FormerGatewayTest extends StateTestBase {
                         claim,
                         List.of(
                                 new SessionChange.Moved(queue, "b", 1),
+                                new SessionChange.ReachedOffset(queue, "b", 3),
                                 new SessionChange.SentAhead(queue, "b", List.of(5L)))));
         assertThat(found(claim, true).sentAhead(queue)).isEqualTo(Map.of("b", List.of(5L)));
         assertThat(MetaCodec.STATE.encode(found(claim, false))[0]).isEqualTo((byte) 1);

@@ -17,6 +17,7 @@ export function diagnose({ details, events, inflight }) {
     denied(events.denials),
     waiting(details, inflight.items),
     notSubscribed(recent, details.subscriptions),
+    expired(events.items),
     details.deadLetters ? { severity: 'warning', text: t('diagnosis.deadLetters', { n: details.deadLetters }) } : undefined,
     details.isComplete ? undefined : { severity: 'unknown', text: t('diagnosis.incomplete') },
   ].filter((one) => one !== undefined);
@@ -67,6 +68,13 @@ function notSubscribed(events, subscriptions) {
   const missing = since.filter(({ kind, detail }) => kind === 'notSubscribed' && !present.has(detail)).map(({ detail }) => detail);
   const n = new Set(missing).size;
   return n === 0 ? undefined : { severity: 'error', text: t('diagnosis.notSubscribed', { n }), advice: t('diagnosis.notSubscribed.advice') };
+}
+
+/** Counts for the last connection only, however long it lasts. */
+function expired(events = []) {
+  const last = events.find(({ kind }) => kind === 'connected');
+  const n = events.filter(({ kind, epoch }) => kind === 'messagesExpired' && epoch >= (last?.epoch ?? 0)).reduce((sum, { count }) => sum + count, 0);
+  return n === 0 ? undefined : { severity: 'warning', text: t('diagnosis.expired', { n }), advice: t('diagnosis.expired.advice') };
 }
 
 function denied([last] = []) {

@@ -75,9 +75,9 @@ export function eventTable(page) {
   return table({ caption: t('events'), empty: t('events.none'), items, columns });
 }
 
-function describeEvent({ kind, reason, detail, otherAddress }) {
+function describeEvent({ kind, reason, detail, otherAddress, count }) {
   const more = otherAddress ? t('events.by', { address: otherAddress }) : detail && visible(detail);
-  const details = [reason && word('reason', reason), more];
+  const details = [reason && word('reason', reason), count && number(count), more];
   const given = details.filter(Boolean);
   const event = word('event', kind);
   return given.length ? rich('events.details', { event, details: given.map((one, i) => [i ? ' ' : '', one]) }) : event;

@@ -10,6 +10,9 @@ public enum Feature {
     /** Entries of light queues that refer to messages. */
     REFERENCES,
 
-    /** Stored sessions know which messages beyond their positions were sent, and a claim tells which one it has fenced. */
+    /**
+     * Stored sessions know their queue offsets and which messages beyond their positions were sent, and a claim tells which
+     * one it has fenced.
+     */
     SENT_AHEAD
 }
