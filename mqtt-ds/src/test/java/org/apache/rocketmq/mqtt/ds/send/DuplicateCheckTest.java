@@ -89,6 +89,7 @@ final class DuplicateCheckTest {
                         Map.of("commitLogMaxOffset", "100", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
                         "enableControllerMode=true\nallAckInSyncStateSet=true")
                 .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
+                .answers(RequestCode.GET_BROKER_EPOCH_CACHE, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
                 .replicates(100, 60);
         Broker broker = start();
         assertThatThrownBy(() -> check(broker)).hasMessageContaining("has not indexed all stored messages");
