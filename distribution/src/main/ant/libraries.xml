@@ -96,7 +96,7 @@
     <copy file="${build.folder}/mqtt-distribution-${project.version}.jar" todir="${lib}"/>
     <copy todir="${libraries}" overwrite="true">
       <fileset dir="." includes="bin/**"/>
-      <fileset dir=".." includes="conf/**"/>
+      <fileset dir=".." includes="conf/**,docs/example/**"/><!-- the tutorial runs the examples -->
     </copy>
     <chmod dir="${libraries}/bin" includes="*" perm="755"/>
   </target>
