@@ -33,7 +33,7 @@ record DataFolder(Path path, FileChannel channel) implements AutoCloseable {
                 channel.close();
                 throw StartException.folder(
                         absolute
-                                + ": another process uses this folder (expected: an MQTT_HOME of its own for each process)",
+                                + ": another process uses this folder (expected: it is stopped, or has its own MQTT_HOME)",
                         null);
             }
             return new DataFolder(absolute, channel);

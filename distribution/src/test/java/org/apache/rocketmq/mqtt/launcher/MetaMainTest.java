@@ -105,7 +105,7 @@ final class MetaMainTest {
             assertThat(refused)
                     .hasMessage(
                             folder.resolve("member/data/meta").toAbsolutePath() + ": another process uses this folder"
-                                    + " (expected: an MQTT_HOME of its own for each process)");
+                                    + " (expected: it is stopped, or has its own MQTT_HOME)");
             assertThat(member.adminAddress().getPort()).isPositive();
         }
     }
