@@ -65,6 +65,9 @@
     <subpackage name="state">
       <allow pkg="org.rocksdb"/>
     </subpackage>
+    <subpackage name="member">
+      <allow pkg="org.apache.ratis"/>
+    </subpackage>
   </subpackage>
 
   <subpackage name="api">

@@ -7,7 +7,7 @@ usage() {
     cat <<'EOF'
 usage: meta.sh start [--foreground]
        meta.sh stop | status | ready | restart | help
-       meta.sh members [add ADDRESS | remove ADDRESS | replace OLD NEW | reset]
+       meta.sh members [add ADDRESS | remove ADDRESS | replace OLD NEW | verify | reset]
        meta.sh backup FILE | restore [--metadata-only] FILE
 
   start         starts the member, and returns when it listens; the group elects a leader when most members run
@@ -15,11 +15,12 @@ usage: meta.sh start [--foreground]
                   (for containers and service managers)
   stop          stops the member, and returns when it has ended
   status        shows the state of the member; exit code 0 if it runs, 3 otherwise
-  ready         exit code 0 if the member knows a leader, 1 if not, 3 if it does not run
+  ready         exit code 0 if the member has the metadata and knows a leader, 1 if not, 3 if it does not run
   members       shows the members of the group; works on the host of each member
     add ADDRESS       adds a running member that has an empty data folder
     remove ADDRESS    removes a member, which may be stopped
     replace OLD NEW   replaces a member by a running one that has an empty data folder
+    verify            compares new checksums of the metadata; exit code 0 if all members have the same
     reset             makes this stopped member the only one of a new group, with the metadata that it has stored;
                       only if most members are lost
   backup        writes configuration, users, tokens, plug-ins and metadata to a new file; the member may be running

@@ -66,6 +66,9 @@ tests:
       - {series: 'mqtt_store_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="+Inf"}', values: '0+10x30'}
       - {series: 'mqtt_store_at_risk_total{job="mqtt-gateway",instance="one",reason="no_slave"}', values: '0+10x30'}
       - {series: 'mqtt_meta_entry_retries_total{job="mqtt-gateway",instance="one"}', values: '0+10x30'}
+      - {series: 'mqtt_meta_member_ready{job="mqtt-meta",instance="two"}', values: '0x30'}
+      - {series: 'mqtt_meta_members_differing{job="mqtt-meta",instance="two"}', values: '1x30'}
+      - {series: 'mqtt_meta_damages{job="mqtt-meta",instance="two"}', values: '1x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="1"}', values: '0x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="2.5"}', values: '0+10x30'}
       - {series: 'mqtt_meta_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="+Inf"}', values: '0+10x30'}
@@ -92,6 +95,9 @@ tests:
           - {labels: '{alertname="MqttStoreSlow"}', value: 1}
           - {labels: '{alertname="MqttStoreAtRisk"}', value: 1}
           - {labels: '{alertname="MqttMetadataAway"}', value: 1}
+          - {labels: '{alertname="MqttMemberNotReady"}', value: 1}
+          - {labels: '{alertname="MqttMetadataDiffers"}', value: 1}
+          - {labels: '{alertname="MqttMetadataDamaged"}', value: 1}
           - {labels: '{alertname="MqttMetadataSlow"}', value: 1}
           - {labels: '{alertname="MqttCertificateExpires"}', value: 1}
           - {labels: '{alertname="MqttFileRefused"}', value: 1}

@@ -175,6 +175,31 @@ groups:
           description: '{{ $labels.instance }} repeated {{ $value | humanize }} changes in 2 minutes.'
           help: docs/operation.md#alerts
 
+      - alert: MqttMemberNotReady
+        expr: mqtt_meta_member_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A metadata member is not ready
+          description: '{{ $labels.instance }} has no leader, or lacks metadata (ready: {{ $value }}). Keep the other members running; its /readyz names the remedy.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttMetadataDiffers
+        expr: mqtt_meta_members_differing > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Metadata members have different data
+          description: '{{ $labels.instance }} differs from {{ $value }} members. Run meta.sh members verify, and give the member that differs an empty data folder.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttMetadataDamaged
+        expr: mqtt_meta_damages > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Files of the metadata are damaged
+          description: '{{ $labels.instance }} has found damage ({{ $value }}). Check its disk; its /status names the file and the remedy.'
+          help: docs/operation.md#alerts
+
       - alert: MqttMetadataSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(mqtt_meta_latency_seconds_bucket[5m]))) > 1
         for: 10m

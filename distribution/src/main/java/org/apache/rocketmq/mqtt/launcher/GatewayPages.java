@@ -43,6 +43,7 @@ record GatewayPages(
                 "rocketmq " + (dataServer.isReady() ? "ready" : "not ready"),
                 durable.metadata().status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
+        durable.metadata().problems().forEach(text -> lines.add("ERROR " + text));
         lines.addAll(brokers(dataServer));
         lines.addAll(stage.groups());
         return new StatusPage(durable.nodeName(), readiness(), lines, known.cluster(), peers::isLinked).text();

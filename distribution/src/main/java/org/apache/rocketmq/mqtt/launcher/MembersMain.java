@@ -46,7 +46,26 @@ final class MembersMain implements Callable<Integer> {
     @Command(name = "add")
     void add(@Parameters(paramLabel = "ADDRESS", converter = Address.class) String address)
             throws InterruptedException {
-        System.out.print(changed(admin().add(address)));
+        MembershipAdmin.View view = admin().add(address);
+        MembershipAdmin.awaitGateways();
+        System.out.print(changed(view));
+    }
+
+    @Command(name = "verify")
+    int verify() throws IOException, InterruptedException {
+        MembershipAdmin.Checksums found = admin().verify();
+        for (String member : found.members()) {
+            String checksum = found.byMember().get(member);
+            System.out.println(member + "  "
+                    + (checksum == null
+                            ? "no checksum: it does not answer, is behind, or has an earlier release"
+                            : "checksum=" + checksum + " checksumIndex=" + found.index()));
+        }
+        if (found.differ()) {
+            System.out.println("The metadata differs. Stop the member that differs from the others, move its data"
+                    + " folder away, and start it.");
+        }
+        return found.differ() || found.byMember().size() < found.members().size() ? 1 : 0;
     }
 
     @Command(name = "remove")

@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
@@ -40,6 +41,7 @@ public final class MetaMain implements Launch.Part {
         this.folder = folder;
         this.meters = meters;
         this.member = member(settings);
+        member.measure(meters);
         try {
             this.admin = AdminServer.open(
                     settings.admin(),
@@ -95,12 +97,17 @@ public final class MetaMain implements Launch.Part {
     }
 
     private static Readiness readiness(MetaMember member) {
-        return member.obstacle().map(Readiness::notYet).orElse(Readiness.READY);
+        String problems = String.join("; ", member.problems());
+        return member.obstacle()
+                .map(Readiness::notYet)
+                .orElse(problems.isEmpty() ? Readiness.READY : new Readiness(true, "ready, but " + problems));
     }
 
     private static String status(MetaMember member) {
         return "version " + Version.text() + "\n" + member.status()
-                + member.obstacle().map(why -> "\nnot ready: " + why).orElse("") + "\n" + counts(member) + "\n";
+                + member.obstacle().map(why -> "\nnot ready: " + why).orElse("")
+                + member.problems().stream().map(text -> "\nERROR " + text).collect(Collectors.joining())
+                + "\n" + counts(member) + "\n";
     }
 
     private static String counts(MetaMember member) {

@@ -35,9 +35,11 @@ record SelfReport(
                 stage.urls(),
                 connections,
                 dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish",
-                Stream.concat(
+                Stream.of(
                                 dataServer.awayBrokers().stream(),
-                                dataServer.findings().stream().map(Finding::text))
+                                dataServer.findings().stream().map(Finding::text),
+                                pages.durable().metadata().problems().stream())
+                        .flatMap(texts -> texts)
                         .toList(),
                 meters.totals());
     }

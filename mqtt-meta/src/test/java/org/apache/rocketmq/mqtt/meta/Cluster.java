@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -22,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,19 @@ final class Cluster implements AutoCloseable {
         for (String address : addresses) {
             start(address);
         }
+        awaitAllReady();
+    }
+
+    void awaitAllReady() {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(members.values())
+                        .allSatisfy(member -> assertThat(member.obstacle()).isEmpty()));
+    }
+
+    MembershipAdmin admin() {
+        return new MembershipAdmin(addresses, tls, Duration.ofSeconds(30), Duration.ofSeconds(60));
     }
 
     /** The system never chooses these ports itself, so that no other test gets one while its member is down. */

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -133,6 +135,46 @@ final class EmbeddedRestartTest {
         check(MetaSettings.alone(after).with(Embedded.NO_GRACE));
         assertThat(after.resolve("state.damaged")).exists();
         assertThat(after.resolve("state.distrusted")).doesNotExist();
+    }
+
+    @Test
+    void tablesReplaceADamagedLog() throws IOException, InterruptedException {
+        try (Embedded embedded = Embedded.start(after)) {
+            write(embedded.metadata);
+        }
+        Path file = LogDamage.changeByteOf(after, "dev-7");
+
+        try (Embedded embedded = Embedded.start(after)) {
+            done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("after-the-repair", 1L)));
+            assertThat(embedded.metadata.problems())
+                    .singleElement(STRING)
+                    .containsPattern("log entry \\d+ is damaged")
+                    .contains(file.toString(), "delete " + after.resolve("damaged"));
+        }
+        delete(after.resolve("state"), ""); // the snapshot and the new log are complete
+        check(MetaSettings.alone(after).with(Embedded.NO_GRACE));
+    }
+
+    @Test
+    void refusesToStartIfADamagedEntryIsNotInTheTables() throws IOException, InterruptedException {
+        try (Embedded embedded = Embedded.start(after)) {
+            write(embedded.metadata);
+        }
+        delete(after.resolve("state"), "");
+        Path file = LogDamage.changeByteOf(after, "dev-7");
+        byte[] content = Files.readAllBytes(file);
+
+        assertThatThrownBy(() -> Embedded.start(after))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll("is damaged", file.toString(), "restore a backup");
+        assertThat(file).hasBinaryContent(content);
+
+        for (Path log : LogDamage.files(after)) { // the other remedy in the message
+            Files.delete(log);
+        }
+        try (Embedded embedded = Embedded.start(after)) {
+            assertThat(done(embedded.metadata.counts()).sessions()).isEqualTo(7);
+        }
     }
 
     private static void damage(Path state) throws IOException {

@@ -115,7 +115,7 @@ final class FailoverTest {
             assertThat(all)
                     .hasSize(3)
                     .allSatisfy(member -> assertThat(member.silentMillis()).isLessThan(1_000));
-            assertThat(all.get(0).role()).isEqualTo("leader");
+            assertThat(all).extracting(Member::role).containsExactly("leader", "follower", "follower");
         });
     }
 

@@ -79,12 +79,14 @@ final class MembershipAdminTest {
         start(c, a, b, c);
         Metadata node = node(a, b, c);
         store(node, 0, 10);
+        awaitStored(10, a, b, c);
         stop(c); // the host of c is lost
 
         start(d, a, b, d);
         assertThat(membership(a).replace(c, d).members()).containsExactlyInAnyOrder(a, b, d);
 
         awaitStored(10, d);
+        awaitKnown(node, d);
         stop(a); // d votes: the group continues with it
         store(node, 10, 20);
         awaitStored(20, b, d);
@@ -111,6 +113,7 @@ final class MembershipAdminTest {
         membership(b).add(c);
 
         awaitStored(10, a, b, c);
+        awaitKnown(node, a, c);
         stop(b); // the node was not configured with the others
         store(node, 10, 20);
         awaitStored(20, a, c);
@@ -151,7 +154,7 @@ final class MembershipAdminTest {
         start(b, a, b, c);
         start(c, a, b, c);
         store(node(a, b, c), 0, 5);
-        awaitStored(5, c);
+        awaitStored(5, a, b, c);
         stop(a);
         stop(b);
         stop(c);
@@ -189,6 +192,7 @@ final class MembershipAdminTest {
         membership(a, b).add(c);
 
         awaitStored(10, a, b, c);
+        awaitKnown(node, b, c);
         stop(a);
         checkSessions(node, 10);
         assertThatThrownBy(() -> Metadata.embedded(
@@ -216,14 +220,14 @@ final class MembershipAdminTest {
         assertThatThrownBy(() -> membership(a).remove(a)).hasMessageContaining("is the only member");
         assertThatThrownBy(() -> membership(a).remove(b)).hasMessageContaining("is no member (expected: one of " + a);
         assertThatThrownBy(() -> membership(a).add(a)).hasMessageContaining("is a member already");
-        assertThatThrownBy(() -> membership(a).add(b)).hasMessageContaining(b + ": does not answer");
+        MembershipAdmin impatient = new MembershipAdmin(List.of(a), null, Duration.ZERO, Duration.ofSeconds(5));
+        assertThatThrownBy(() -> impatient.add(b)).hasMessageContaining(b + ": does not answer");
         start(b, a, b);
         membership(a).add(b);
         stop(b);
-        MembershipAdmin halved = new MembershipAdmin(List.of(a), null, Duration.ZERO, Duration.ofSeconds(5));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThatThrownBy(halved::view).hasMessageContaining("no leader"));
+                .untilAsserted(() -> assertThatThrownBy(impatient::view).hasMessageContaining("no leader"));
     }
 
     private void start(String self, String... all) throws IOException {
@@ -288,6 +292,12 @@ final class MembershipAdminTest {
                     .ignoreExceptionsInstanceOf(GatewayException.class) // the state is not open yet
                     .until(() -> member(address).isReady() && stored(address) == count);
         }
+    }
+
+    private static void awaitKnown(Metadata node, String... addresses) {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(node.status()).contains(addresses));
     }
 
     private long stored(String address) {

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,10 +35,17 @@ import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RetainedPage;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
+import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
+import org.apache.rocketmq.mqtt.meta.member.SlowLink;
+import org.apache.rocketmq.mqtt.meta.state.TableDump;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -47,19 +56,20 @@ final class ThreeMembersTest {
     /** Longer than any test machine needs to elect a leader. */
     private static final Duration LONG_LEASE = Duration.ofMinutes(2);
 
+    private static final String SHORT_LEASE = "short-lease";
+    private static final String NO_SNAPSHOTS = "no-snapshots";
+
     @TempDir
     private Path directory;
 
     private Cluster cluster;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = clusterOf("members", LONG_LEASE);
-    }
-
-    private Cluster clusterOf(String name, Duration lease) throws IOException {
-        MetaSettings.Timing timing = new MetaSettings.Timing(Duration.ofDays(1), lease, Duration.ZERO, 10);
-        return new Cluster(directory.resolve(name), timing);
+    void start(TestInfo test) throws IOException {
+        Duration lease = test.getTags().contains(SHORT_LEASE) ? Duration.ofSeconds(5) : LONG_LEASE;
+        long snapshotEvery = test.getTags().contains(NO_SNAPSHOTS) ? 100_000 : 10;
+        cluster = new Cluster(
+                directory, new MetaSettings.Timing(Duration.ofDays(1), lease, Duration.ZERO, snapshotEvery));
     }
 
     @AfterEach
@@ -164,34 +174,135 @@ final class ThreeMembersTest {
             RetainedPage found = (RetainedPage) cluster.member(lost).ask(find);
             assertThat(found.page().messages()).as("message " + i).hasSize(1);
         }
+        cluster.awaitAllReady();
         cluster.stop(leader);
         fill(node, 65, 70);
         assertThat(((StatusCounts) cluster.member(lost).ask(new Query.Status())).retained())
                 .isGreaterThanOrEqualTo(65);
     }
 
-    /** After several errors, the leader pauses. The pause must stay shorter than the heartbeat interval. */
+    /** Only a and b have the entries. If b voted with a part of them, it would elect a leader together with c. */
     @Test
-    void sendsTheLogToAMemberWithAnEmptyDisk() throws IOException, InterruptedException {
+    @Tag(NO_SNAPSHOTS)
+    void memberWithANewDiskOnASlowLinkDoesNotVoteWhenTheLeaderFails() throws IOException, InterruptedException {
+        Metadata node = cluster.node("node-1");
+        List<String> followers = followers();
+        String b = followers.get(0);
+        String c = followers.get(1);
+        String a = cluster.addresses().stream()
+                .filter(address -> !followers.contains(address))
+                .findAny()
+                .orElseThrow();
+        cluster.stop(c);
+        fill(node, 0, 20); // more than one request holds
+        cluster.stop(b);
+        cluster.wipe(b);
+
+        SlowLink link = new SlowLink(b);
+        try (link) {
+            cluster.start(b);
+            awaitObstacle(b, "not a member yet");
+            cluster.start(c);
+            patiently().ignoreExceptionsInstanceOf(GatewayException.class).until(() -> retained(b) > 0);
+            awaitProblem(node, b + " receives the metadata");
+            cluster.stop(a);
+
+            awaitObstacle(c, "no leader");
+            assertThat(retained(b)).isLessThan(20);
+            assertThat(cluster.leader()).isEmpty();
+            assertThat(cluster.member(b).isReady()).isFalse();
+            assertThatThrownBy(() -> MemberFiles.open(cluster.directoryOf(b))).hasMessageContaining("not received all");
+        }
+        cluster.stop(b); // its part of the log lists it as a member
+        cluster.start(b);
+        assertThat(cluster.member(b).status()).doesNotContain("applied=");
+        cluster.start(a);
+
+        cluster.awaitAllReady();
+        assertThat(List.of(a, b, c))
+                .allSatisfy(member -> assertThat(retained(member)).isEqualTo(20));
+        assertSameChecksums();
+    }
+
+    @Test
+    @Tag(NO_SNAPSHOTS)
+    void memberWithADamagedLogNamesTheEntryAndJoinsAgain() throws IOException, InterruptedException {
         Load load = new Load(cluster.node("node-1"));
         load.run(20);
-        String leader = cluster.awaitLeader();
-        String lost = cluster.addresses().stream()
-                .filter(address -> !address.equals(leader))
-                .findFirst()
-                .orElseThrow();
-        awaitCaughtUp(lost);
-        cluster.stop(lost);
-        cluster.wipe(lost);
+        String damaged = followers().get(0);
+        awaitCaughtUp(damaged);
+        cluster.stop(damaged);
+        Path file = LogDamage.changeByteOf(cluster.directoryOf(damaged), "dev-3");
         load.run(200); // the leader gets an error from the stopped member for each entry
-        assertThat(cluster.logFiles(leader)).contains("log_inprogress_0"); // no snapshot is needed
 
-        cluster.start(lost);
+        cluster.start(damaged);
 
-        awaitCaughtUp(lost);
-        load.run(20);
-        awaitCaughtUp(lost);
+        cluster.awaitAllReady();
+        assertThat(cluster.member(damaged).problems())
+                .singleElement(STRING)
+                .containsPattern("log entry \\d+ is damaged")
+                .contains(file.toString(), "check the disk");
+        assertSameChecksums();
         load.checkEachTookPlaceOnce();
+    }
+
+    @Test
+    void memberWithOtherRowsRaisesAnAlarm() throws IOException, InterruptedException {
+        Metadata node = cluster.node("node-1");
+        fill(node, 0, 1);
+        String odd = followers().get(0);
+        awaitCaughtUp(odd);
+        cluster.stop(odd);
+        TableDump.deleteRow(cluster.directoryOf(odd).resolve("state"), "retained", "large/0");
+        cluster.start(odd);
+        cluster.awaitAllReady();
+
+        assertThat(cluster.admin().verify().differ()).isTrue();
+
+        awaitObstacle(odd, "the metadata differs");
+        awaitProblem(node, odd + " has other metadata");
+        patiently()
+                .untilAsserted(() -> assertThat(cluster.addresses())
+                        .filteredOn(address -> !address.equals(odd))
+                        .map(cluster::member)
+                        .allSatisfy(member -> {
+                            assertThat(member.problems()).singleElement(STRING).contains("differs from that of " + odd);
+                            assertThat(member.isReady()).isTrue();
+                        }));
+    }
+
+    private void assertSameChecksums() throws IOException, InterruptedException {
+        MembershipAdmin.Checksums found = cluster.admin().verify();
+        assertThat(found.byMember()).containsOnlyKeys(cluster.addresses());
+        assertThat(found.differ()).isFalse();
+        assertThat(cluster.member(cluster.awaitLeader()).status())
+                .containsPattern("checksum=[0-9a-f]{16} checksumIndex=\\d+");
+    }
+
+    private static ConditionFactory patiently() {
+        return Awaitility.await().atMost(Duration.ofSeconds(60));
+    }
+
+    private void awaitObstacle(String address, String text) {
+        patiently()
+                .untilAsserted(
+                        () -> assertThat(cluster.member(address).obstacle().orElse(""))
+                                .contains(text));
+    }
+
+    private static void awaitProblem(Metadata node, String text) {
+        patiently().untilAsserted(() -> assertThat(node.problems()).anyMatch(problem -> problem.contains(text)));
+    }
+
+    private List<String> followers() {
+        String leader = cluster.awaitLeader();
+        return cluster.addresses().stream()
+                .filter(address -> !address.equals(leader))
+                .toList();
+    }
+
+    private long retained(String address) {
+        return ((StatusCounts) cluster.member(address).ask(new Query.Status())).retained();
     }
 
     @Test
@@ -209,9 +320,8 @@ final class ThreeMembersTest {
     }
 
     @Test
+    @Tag(SHORT_LEASE)
     void anotherNodeReceivesTheWillsOfADeadNode() throws IOException, InterruptedException {
-        cluster.close();
-        cluster = clusterOf("of-short-leases", Duration.ofSeconds(5));
         Metadata living = cluster.node("node-1");
         Metadata dying = cluster.node("node-2");
         List<DueWill> told = new CopyOnWriteArrayList<>();

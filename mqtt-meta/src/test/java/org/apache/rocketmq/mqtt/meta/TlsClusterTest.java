@@ -132,8 +132,10 @@ final class TlsClusterTest {
 
         retain(node, 0, 60);
 
-        assertThat(cluster.member(shut).obstacle())
-                .hasValueSatisfying(why -> assertThat(why).contains("the leader has not sent anything"));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(cluster.member(shut).obstacle())
+                        .hasValueSatisfying(why -> assertThat(why).contains("the leader has not sent anything")));
     }
 
     /** Replaces an authority step by step: first both are trusted, then new certificates are used. */

@@ -88,8 +88,11 @@ public final class Metadata implements AutoCloseable {
             MetaSettings settings, String node, String peerAddress, Meters meters, Scheduler scheduler)
             throws IOException {
         MetaMember member = new MetaMember(settings);
-        return new Metadata(
+        member.measure(meters);
+        Metadata metadata = new Metadata(
                 member, new LocalTransport(member), node, peerAddress, settings.timing(), meters, scheduler);
+        metadata.lease.keptBy(member);
+        return metadata;
     }
 
     /**
@@ -166,13 +169,18 @@ public final class Metadata implements AutoCloseable {
 
     /** Whether the metadata answered in the last few seconds, and this node has a valid lease. */
     public boolean isReady() {
-        return (member == null || member.isReady()) && routePoller.isFresh() && lease.isSure();
+        return (member == null || member.isReady()) && routePoller.isFresh() && lease.isRenewed();
     }
 
     /** A status line for operators. */
     public String status() {
         return "metadata " + (isReady() ? "ready " : "not ready ")
                 + (member == null ? transport.status() : "embedded " + member.status());
+    }
+
+    /** What is wrong with the members, for operators. Each text has the cause and the remedy. */
+    public List<String> problems() {
+        return member == null ? MemberProblems.of(transport.members()) : member.problems();
     }
 
     /** Counts the sessions, messages, routes and nodes of the cluster. */

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,7 @@ final class NodeLease implements AutoCloseable {
     /** What this node tells the others that it supports. */
     private volatile Set<String> features = FEATURES;
 
+    private volatile boolean isKept;
     private volatile boolean isHeld;
     private volatile boolean joined;
     private volatile boolean hasLeft;
@@ -77,6 +79,12 @@ final class NodeLease implements AutoCloseable {
         features = Set.of();
     }
 
+    /** Lets the member in this process keep the lease, so that late renewals cannot end it. */
+    void keptBy(MetaMember member) {
+        member.keepLease(() -> new Command.RenewNode(node, incarnation));
+        isKept = true;
+    }
+
     boolean offers(Feature feature) {
         return features.contains(feature.name());
     }
@@ -90,6 +98,11 @@ final class NodeLease implements AutoCloseable {
      * after it was sent. A quarter of the lease is a margin for clock differences and for work that follows this check.
      */
     boolean isSure() {
+        return isKept ? isHeld : isRenewed();
+    }
+
+    /** Whether a recent renewal has succeeded, which also shows that the metadata stores changes. */
+    boolean isRenewed() {
         return isHeld && System.nanoTime() - renewedAt < leaseNanos / 4 * 3;
     }
 

@@ -66,6 +66,8 @@ final class RemoteTransport implements Transport {
     private final ExecutorService closer;
     private final List<Scheduler.RepeatingTask> repetitions = new ArrayList<>();
 
+    private volatile List<Answer.Member> lastMembers = List.of();
+
     /** @param members addresses of some members, which name the others */
     RemoteTransport(List<String> members, @Nullable TlsFiles tls, Scheduler scheduler) {
         this.identity = tls == null ? null : TlsIdentity.of(tls);
@@ -90,11 +92,13 @@ final class RemoteTransport implements Transport {
     private void askForMembers() {
         CompletionStage<Answer> unused = ask(new Query.Cluster()).whenComplete((answer, fault) -> {
             if (answer instanceof Answer.ClusterView view) {
+                lastMembers = view.members();
                 addMembers(view.members().stream()
                         .map(Answer.Member::address)
                         .filter(address -> address.contains(":"))
                         .toList());
             } else {
+                lastMembers = List.of();
                 LOG.debug("no answer about the members", fault);
             }
         });
@@ -115,6 +119,11 @@ final class RemoteTransport implements Transport {
     @Override
     public String status() {
         return "members=" + connections.keySet() + (identity == null ? "" : " over TLS");
+    }
+
+    @Override
+    public List<Answer.Member> members() {
+        return lastMembers;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
@@ -19,6 +20,11 @@ interface Transport extends AutoCloseable {
     /** The known members, for operators; empty for a member in this process. */
     default String status() {
         return "";
+    }
+
+    /** The members in the last answer of the leader; empty for a member in this process. */
+    default List<Answer.Member> members() {
+        return List.of();
     }
 
     /** Appends an entry to the log, one at a time. If the stage fails, the entry may still be appended. */

@@ -78,8 +78,19 @@ public sealed interface Answer {
     /** @param next id to continue after; null on the last page. There can be more pages after an empty one */
     record ClientPage(List<Client> clients, @Nullable String next) implements Answer {}
 
-    /** A member of the group, its role in the Raft library, and the time since the leader last heard from it. */
-    record Member(String address, String role, long silentMillis) {}
+    /**
+     * A member of the group, and the time since the leader last heard from it.
+     *
+     * @param role its role in the Raft library, or {@link #JOINING}; may end with {@link #DIFFERS}
+     */
+    record Member(String address, String role, long silentMillis) {
+
+        /** It receives the metadata, and has no vote yet. */
+        public static final String JOINING = "joining";
+
+        /** Its checksum is not that of the leader; for the leader, not that of most members. */
+        public static final String DIFFERS = ", differs";
+    }
 
     /** A live gateway node and the time since its lease was renewed. */
     record Living(Node node, long silentMillis) {}

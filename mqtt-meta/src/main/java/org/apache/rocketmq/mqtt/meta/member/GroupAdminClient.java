@@ -7,7 +7,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,6 +19,7 @@ import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.ClientId;
@@ -24,12 +28,15 @@ import org.apache.ratis.protocol.GroupInfoRequest;
 import org.apache.ratis.protocol.GroupListReply;
 import org.apache.ratis.protocol.GroupListRequest;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +61,14 @@ public final class GroupAdminClient {
      * The answer of a member about its group.
      *
      * @param members addresses of the members that this member knows; empty until it has heard from the leader
-     * @param hasLog whether the group has any log entry
+     * @param lastIndex last entry of its log or of its snapshot; -1 if there is none
      * @param leader address of the leader that this member knows; empty if there is none
      */
-    public record GroupInfo(RaftGroupId id, List<String> members, boolean hasLog, String leader) {}
+    public record GroupInfo(RaftGroupId id, List<String> members, long lastIndex, String leader) {
+        boolean hasLog() {
+            return lastIndex >= 0;
+        }
+    }
 
     /** @param patience maximum time for each answer */
     public GroupAdminClient(Parameters tls, Duration patience) {
@@ -82,10 +93,13 @@ public final class GroupAdminClient {
 
     private static GroupInfo groupInfo(String address, RaftGroupId group, GroupInfoReply info) {
         RoleInfoProto role = info.getRoleInfoProto();
+        LogInfoProto log = info.getLogInfoProto();
         return new GroupInfo(
                 group,
                 RaftMembers.names(info.getGroup().getPeers()),
-                info.getLogInfoProto().hasLastEntry() || info.getLogInfoProto().hasLastSnapshot(),
+                Math.max(
+                        log.hasLastEntry() ? log.getLastEntry().getIndex() : -1,
+                        log.hasLastSnapshot() ? log.getLastSnapshot().getIndex() : -1),
                 role.getRole() == RaftPeerRole.LEADER
                         ? address
                         : role.getFollowerInfo().getLeaderInfo().getId().getAddress());
@@ -94,6 +108,25 @@ public final class GroupAdminClient {
     /** Asks several members at the same time. The result contains those that answer in time and belong to a group. */
     public Map<String, GroupInfo> askAll(Collection<String> addresses) {
         return present(askAll(addresses, REST_PATIENCE));
+    }
+
+    /** Like {@link #askAll(Collection)}, and then asks the members that only the answers name. */
+    Map<String, GroupInfo> askGroup(Collection<String> known) {
+        Map<String, GroupInfo> answers = askAll(known);
+        Set<String> others = new TreeSet<>();
+        answers.values().forEach(group -> others.addAll(group.members()));
+        others.removeAll(answers.keySet());
+        others.remove(RaftMembers.ALONE);
+        answers.putAll(askAll(others));
+        return answers;
+    }
+
+    /** The answer of the member that says that it leads. */
+    static Optional<GroupInfo> ofLeader(Map<String, GroupInfo> answers) {
+        return answers.entrySet().stream()
+                .filter(answer -> answer.getValue().leader().equals(answer.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     static Map<String, GroupInfo> present(Map<String, Optional<GroupInfo>> answers) {
@@ -147,6 +180,40 @@ public final class GroupAdminClient {
         SetConfigurationRequest request = new SetConfigurationRequest(
                 clientId, RaftMembers.peerId(leader), group, calls.incrementAndGet(), change);
         return connected(leader, time, connection -> connection.sendRequest(request));
+    }
+
+    /** Asks a member for its latest checksums, by log index. A member of an earlier release has none. */
+    NavigableMap<Long, Long> checksums(String address, RaftGroupId group) throws IOException {
+        byte[] query = MemberRequest.CODEC.encode(new MemberRequest.RunQuery(StateChecksums.QUERY));
+        RaftClientReply reply = send(address, group, RaftClientRequest.staleReadRequestType(0), query);
+        return StateChecksums.of(
+                MetaCodec.ANSWER.decode(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+    }
+
+    /** Makes all members take a checksum, and returns its log index. */
+    long requestChecksums(String leader, RaftGroupId group) throws IOException {
+        byte[] entry = MetaCodec.ENTRY.encode(StateChecksums.REQUEST);
+        return send(leader, group, RaftClientRequest.writeRequestType(), entry).getLogIndex();
+    }
+
+    private RaftClientReply send(String address, RaftGroupId group, RaftClientRequest.Type type, byte[] content)
+            throws IOException {
+        RaftClientRequest request = RaftClientRequest.newBuilder()
+                .setClientId(clientId)
+                .setServerId(RaftMembers.peerId(address))
+                .setGroupId(group)
+                .setCallId(calls.incrementAndGet())
+                .setMessage(RaftMembers.message(content))
+                .setType(type)
+                .build();
+        RaftClientReply reply = connected(
+                address,
+                patience,
+                connection -> IOUtils.getFromFuture(connection.sendRequestAsyncUnordered(request), () -> address));
+        if (!reply.isSuccess()) {
+            throw new IOException(address + ": " + reply.getException(), reply.getException());
+        }
+        return reply;
     }
 
     private <T> T connected(String address, Duration time, CheckedFunction<RaftClientRpc, T, IOException> talk)

@@ -108,7 +108,7 @@ record GroupFile(RaftGroupId id, List<String> first, List<String> configured) {
         return values;
     }
 
-    private static List<String> list(String value) {
+    static List<String> list(String value) {
         return Arrays.stream(value.split(",")).filter(each -> !each.isEmpty()).toList();
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -10,11 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +36,10 @@ final class GroupFinder {
     private final String self;
     private final GroupAdminClient groupAdmin;
 
+    // used by the thread that starts the member, and then by the one that joins
+    private @Nullable JoinFile joining;
+    private boolean sawAllEmpty;
+
     private volatile String obstacle = "the other members are asked for their group";
 
     GroupFinder(MetaSettings settings, GroupAdminClient groupAdmin) {
@@ -43,20 +51,51 @@ final class GroupFinder {
     }
 
     /**
-     * Determines the group from the folder. A changed address list without a change of the group is refused, because it
+     * Determines the group from the folder, and checks the log. A changed address list without a change of the group is refused, because it
      * could split the group into two. Asks other members only if the list has changed.
      *
      * @return empty if the folder is empty and the other members must be asked for their group
      * @throws GatewayException FATAL if the folder and the configuration do not match
      */
     Optional<GroupFile> findInFolder() throws IOException {
+        Optional<GroupFile> found = read();
+        if (found.isPresent()) {
+            found.get().save(directory);
+            if (!new FolderCheck(directory, self, found.get()).passes()) {
+                found = Optional.empty();
+            }
+        }
+        if (found.isEmpty()) {
+            DamagedFiles.deleteData(directory);
+            joining = JoinFile.load(directory).orElse(null);
+        }
+        return found;
+    }
+
+    /** How far this member had come with joining before its start; null if it had not begun. */
+    @Nullable
+    JoinFile joining() {
+        return joining;
+    }
+
+    private Optional<GroupFile> read() throws IOException {
         Optional<GroupFile> kept = GroupFile.load(directory);
         Optional<RaftLogFolder> log = RaftLogFolder.find(directory, kept);
-        if (log.isEmpty() && kept.isEmpty()) {
-            return configured.size() == 1 ? Optional.of(GroupFile.startedWith(configured)) : Optional.empty();
+        Optional<JoinFile> join = JoinFile.load(directory);
+        if (join.isPresent()) {
+            if (settings.isAlone()) {
+                throw refused("metaAddr: not set, but " + directory + " belongs to a member that joins the group "
+                        + String.join(",", join.get().members()) + " (expected: another metaDirectory)");
+            }
+            Optional<RaftConfiguration> latest =
+                    log.isEmpty() ? Optional.empty() : log.get().latestConfiguration();
+            if (latest.isEmpty() || !join.get().isAddedBy(latest.get(), self)) {
+                return Optional.empty();
+            }
+            JoinFile.delete(directory);
         }
         if (log.isEmpty()) {
-            return kept; // the member stopped before its first log entry
+            return withoutLog(kept);
         }
         RaftGroupId id = log.get().id();
         List<String> first = kept.map(GroupFile::first).orElse(configured);
@@ -67,6 +106,16 @@ final class GroupFinder {
         }
         check(id, kept.map(GroupFile::configured).orElse(List.of()), stored);
         return Optional.of(new GroupFile(id, first, configured));
+    }
+
+    private Optional<GroupFile> withoutLog(Optional<GroupFile> kept) throws IOException {
+        if (configured.size() == 1) {
+            return kept.or(() -> Optional.of(GroupFile.startedWith(configured)));
+        }
+        if (Files.exists(directory.resolve("state"))) {
+            new DamagedFiles(directory).setAside("the log in " + directory + " is missing", configured);
+        }
+        return Optional.empty();
     }
 
     /** Compares the configured addresses with those of the last start, and with the members in the log. */
@@ -117,8 +166,12 @@ final class GroupFinder {
         return new GatewayException(Category.FATAL, why);
     }
 
-    private List<String> others() {
-        return configured.stream().filter(address -> !address.equals(self)).toList();
+    /** The addresses at which the group may run. */
+    List<String> others() {
+        return Stream.concat(configured.stream(), joining == null ? Stream.empty() : joining.members().stream())
+                .filter(address -> !address.equals(self))
+                .distinct()
+                .toList();
     }
 
     /** The reason why {@link #askOthers} has found no group yet, for operators. */
@@ -130,6 +183,8 @@ final class GroupFinder {
      * Asks the other members once, and blocks for some seconds at most. This member joins a group that has a log, even
      * if its own address list differs. A new group starts only if all listed members answer and none has metadata. So
      * members that lost their disks cannot start an empty group next to the one with the sessions.
+     *
+     * @return a group without first members if this member must be added to it
      */
     Optional<GroupFile> askOthers() {
         Map<String, Optional<GroupInfo>> answers = groupAdmin.askAll(others(), ALL_PATIENCE);
@@ -140,7 +195,13 @@ final class GroupFinder {
         Optional<GroupInfo> running =
                 groups.values().stream().filter(GroupInfo::hasLog).findFirst();
         if (running.isPresent()) {
-            return Optional.of(new GroupFile(running.get().id(), List.of(), configured));
+            // a log that began while this process ran has no vote and no entry that this member could have lost
+            boolean isFirst = sawAllEmpty && Set.copyOf(running.get().members()).equals(Set.copyOf(configured));
+            return Optional.of(new GroupFile(running.get().id(), isFirst ? configured : List.of(), configured));
+        }
+        if (joining != null) {
+            return wait("none of " + String.join(",", others()) + " answers with metadata: start them. If all have "
+                    + "lost it, run meta.sh members reset on one, or restore a backup");
         }
         if (answers.size() < configured.size() - 1) {
             Set<String> silent = new TreeSet<>(others());
@@ -148,6 +209,7 @@ final class GroupFinder {
             return wait(
                     "a new group begins when all of membersAddress run; no answer from " + String.join(",", silent));
         }
+        sawAllEmpty = true;
         return begin(groups);
     }
 

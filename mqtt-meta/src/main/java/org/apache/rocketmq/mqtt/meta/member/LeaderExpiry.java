@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -12,6 +13,7 @@ import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +43,16 @@ final class LeaderExpiry {
     private long lastRound = System.nanoTime();
     private long leasesRestartedAt = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
 
+    private volatile @Nullable Supplier<Command.RenewNode> ownLease;
+
     LeaderExpiry(MetaMember member, MetaSettings.Timing timing) {
         this.member = member;
         this.timing = timing;
+    }
+
+    /** Renews this lease at the start of each entry, so that the entry cannot end it. Any thread may call this. */
+    void keepLease(Supplier<Command.RenewNode> renewal) {
+        ownLease = renewal;
     }
 
     /** The pause between two rounds, which delays the detection of a dead node. */
@@ -99,7 +108,8 @@ final class LeaderExpiry {
     private void send(Command command) {
         isSending = true;
         sentAt = System.nanoTime();
-        Entry entry = new Entry(0, sender, ++sequence, List.of(command));
+        Supplier<Command.RenewNode> own = ownLease;
+        Entry entry = new Entry(0, sender, ++sequence, own == null ? List.of(command) : List.of(own.get(), command));
         member.submit(MetaCodec.ENTRY.encode(entry))
                 .whenComplete((reply, fault) -> member.onScheduler(() -> done(command, reply, fault)));
     }
@@ -111,7 +121,8 @@ final class LeaderExpiry {
         }
         if (fault != null) {
             LOG.debug("command failed, will be repeated: {}", command, fault);
-        } else if (reply.results().get(0) instanceof Result.Expired expired && expired.sessions() > 0) {
+        } else if (reply.results().get(reply.results().size() - 1) instanceof Result.Expired expired
+                && expired.sessions() > 0) {
             LOG.info("expired sessions={}", expired.sessions());
             if (expired.sessions() >= MAX_SESSIONS) {
                 send(command);

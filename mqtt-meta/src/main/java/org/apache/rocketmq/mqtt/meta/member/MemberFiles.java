@@ -30,6 +30,10 @@ public final class MemberFiles implements AutoCloseable {
 
     /** @param directory folder of a member; there are no files if it has no log */
     public static MemberFiles open(Path directory) throws IOException {
+        if (JoinFile.isIn(directory)) {
+            throw new IOException(
+                    directory + ": this member has not received all metadata yet (expected: a ready one)");
+        }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             MemberFiles opened = new MemberFiles();
             boolean isComplete = false;
@@ -54,8 +58,8 @@ public final class MemberFiles implements AutoCloseable {
             for (Path file : before.keySet()) {
                 files.put(
                         directory.relativize(file),
-                        isGrowing(file)
-                                ? new ByteArrayInputStream(Files.readAllBytes(file))
+                        LogScan.isGrowing(file)
+                                ? new ByteArrayInputStream(LogScan.readWhileRunning(file))
                                 : Files.newInputStream(file));
             }
             return before.equals(list(directory));
@@ -76,7 +80,7 @@ public final class MemberFiles implements AutoCloseable {
             for (Path file : Stream.concat(own, below)
                     .filter(each -> isNeeded(directory, each))
                     .toList()) {
-                found.put(file, isGrowing(file) ? FileTime.fromMillis(0) : Files.getLastModifiedTime(file));
+                found.put(file, LogScan.isGrowing(file) ? FileTime.fromMillis(0) : Files.getLastModifiedTime(file));
             }
         } catch (UncheckedIOException e) {
             throw e.getCause();
@@ -90,15 +94,12 @@ public final class MemberFiles implements AutoCloseable {
         return Files.isRegularFile(file) && !name.matches(".*(/in_use\\.lock|\\.tmp|\\.unfinished.*|/tmp/.*)");
     }
 
-    /** The last segment of the log. A start ignores an incomplete entry at its end. */
-    private static boolean isGrowing(Path file) {
-        return String.valueOf(file.getFileName()).startsWith("log_inprogress_");
-    }
-
     /** Whether a member has written this entry of its folder. The folder may also contain files of others. */
     public static boolean isOwn(Path entry) {
         String name = String.valueOf(entry.getFileName());
-        return List.of("raft", GroupFile.FILE, SystemTimes.FILE).contains(name) || name.matches("state(\\..*)?");
+        return List.of("raft", GroupFile.FILE, SystemTimes.FILE, JoinFile.FILE, DamagedFiles.FOLDER)
+                        .contains(name)
+                || name.matches("state(\\..*)?");
     }
 
     /** The content of each file, by its path in the folder of the member. */

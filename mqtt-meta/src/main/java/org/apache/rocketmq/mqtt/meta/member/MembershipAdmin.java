@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -23,6 +26,8 @@ import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Shows and changes the members of a running group, for the {@code meta.sh members} command. Changes one member at a
@@ -30,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * throws a {@link GatewayException} with the reason.
  */
 public final class MembershipAdmin {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipAdmin.class);
 
     /** The interval at which gateways ask for the current members. */
     public static final long GATEWAY_REFRESH_MILLIS = 1_000;
@@ -49,6 +56,13 @@ public final class MembershipAdmin {
 
     /** The addresses of the leader of a group, of all its members, and of the members that answer. */
     public record View(String leader, List<String> members, List<String> answering) {}
+
+    /** The checksums of the members at one log index. A member that gave none is missing in {@code byMember}. */
+    public record Checksums(List<String> members, long index, Map<String, String> byMember) {
+        public boolean differ() {
+            return Set.copyOf(byMember.values()).size() > 1;
+        }
+    }
 
     /** A group with a leader. */
     private record Found(RaftGroupId id, View view) {}
@@ -71,6 +85,13 @@ public final class MembershipAdmin {
 
     /** Makes a stopped member the only one of a new group, after most members of its group were lost for good. */
     public static void reset(MetaSettings member) throws IOException {
+        if (JoinFile.isIn(member.directory())) {
+            if (!new DamagedFiles(member.directory()).takeBack()) {
+                throw new IOException(
+                        member.directory() + ": has not received all metadata (expected: another member)");
+            }
+            JoinFile.delete(member.directory());
+        }
         RaftLogFolder log = RaftLogFolder.find(member.directory(), GroupFile.load(member.directory()))
                 .orElseThrow(() -> new IOException(member.directory() + ": has no metadata"));
         List<String> only = List.of(member.self());
@@ -90,9 +111,44 @@ public final class MembershipAdmin {
             throw refusal(address + ": is a member already");
         }
         awaitNewMember(found, address);
-        View view = change(found, with(found.view().members(), address));
+        return change(found, with(found.view().members(), address));
+    }
+
+    /** Gives all gateways time to learn a new member. Call this before another member may stop. */
+    public static void awaitGateways() throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(GATEWAY_UPDATE_MILLIS);
-        return view;
+    }
+
+    /** Makes all members take a checksum of their state, and waits for the results. */
+    public Checksums verify() throws IOException, InterruptedException {
+        Found found = find();
+        long index = groupAdmin.requestChecksums(found.view().leader(), found.id());
+        long deadline = deadline();
+        Map<Long, Map<String, String>> byIndex = new TreeMap<>(Map.of(index, new TreeMap<>()));
+        while (true) {
+            for (String member : found.view().answering()) {
+                checksumsOf(member, found.id())
+                        .tailMap(index, true) // a busy member skips requests
+                        .forEach((at, checksum) -> byIndex.computeIfAbsent(at, key -> new TreeMap<>())
+                                .put(member, StateChecksums.hex(checksum)));
+            }
+            Map.Entry<Long, Map<String, String>> most = Collections.max(
+                    byIndex.entrySet(),
+                    Comparator.comparingInt(each -> each.getValue().size()));
+            if (most.getValue().size() == found.view().answering().size() || System.nanoTime() - deadline > 0) {
+                return new Checksums(found.view().members(), most.getKey(), most.getValue());
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private NavigableMap<Long, Long> checksumsOf(String member, RaftGroupId group) {
+        try {
+            return groupAdmin.checksums(member, group);
+        } catch (IOException e) {
+            LOG.debug("no checksums of member={}", member, e);
+            return new TreeMap<>();
+        }
     }
 
     /** Removes a running or stopped member. */
@@ -120,6 +176,7 @@ public final class MembershipAdmin {
         }
         if (!members.contains(next)) { // one change must not replace half of the members
             add(next);
+            awaitGateways();
         }
         return remove(old);
     }
@@ -134,7 +191,7 @@ public final class MembershipAdmin {
     private void awaitNewMember(Found found, String address) throws InterruptedException {
         String members = String.join(",", found.view().members());
         long deadline = deadline();
-        long started = System.nanoTime() + ANSWER_PATIENCE.toNanos();
+        long started = System.nanoTime() + Math.min(ANSWER_PATIENCE.toNanos(), patience.toNanos());
         while (true) {
             try {
                 Optional<GroupInfo> group = groupAdmin.ask(address);
@@ -215,20 +272,17 @@ public final class MembershipAdmin {
     private Found find() throws InterruptedException {
         long deadline = deadline();
         while (true) {
-            Map<String, GroupInfo> answers = groupAdmin.askAll(known);
-            answers.putAll(groupAdmin.askAll(others(answers)));
+            Map<String, GroupInfo> answers = groupAdmin.askGroup(known);
             if (answers.values().stream().map(GroupInfo::id).distinct().count() > 1) {
                 throw refusal(answers.keySet() + ": are members of different groups (expected: of one)");
             }
-            Optional<Map.Entry<String, GroupInfo>> leader = answers.entrySet().stream()
-                    .filter(answer -> answer.getValue().leader().equals(answer.getKey()))
-                    .findFirst();
+            Optional<GroupInfo> leader = GroupAdminClient.ofLeader(answers);
             if (leader.isPresent()) {
-                GroupInfo groupInfo = leader.get().getValue();
+                GroupInfo groupInfo = leader.get();
                 List<String> answering = groupInfo.members().stream()
                         .filter(answers::containsKey)
                         .toList();
-                return new Found(groupInfo.id(), new View(leader.get().getKey(), groupInfo.members(), answering));
+                return new Found(groupInfo.id(), new View(groupInfo.leader(), groupInfo.members(), answering));
             }
             if (System.nanoTime() - deadline > 0) {
                 throw new GatewayException(
@@ -238,15 +292,6 @@ public final class MembershipAdmin {
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         }
-    }
-
-    /** Members that only other members mentioned. */
-    private static List<String> others(Map<String, GroupInfo> answers) {
-        TreeSet<String> others = new TreeSet<>();
-        answers.values().forEach(groupInfo -> others.addAll(groupInfo.members()));
-        others.removeAll(answers.keySet());
-        others.remove(RaftMembers.ALONE);
-        return List.copyOf(others);
     }
 
     private long deadline() {

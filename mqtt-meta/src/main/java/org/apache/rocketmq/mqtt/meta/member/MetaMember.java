@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -26,6 +29,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -34,6 +38,7 @@ import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
@@ -57,8 +62,6 @@ public final class MetaMember implements AutoCloseable {
     /** The time for another member to answer about its group. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
 
-    private static final long MAX_SEARCH_PAUSE_MILLIS = 500;
-
     private final MetaSettings settings;
     private final ThreadScheduler scheduler = new ThreadScheduler("mqtt-meta-member");
     private final Leadership leadership = new Leadership();
@@ -67,12 +70,15 @@ public final class MetaMember implements AutoCloseable {
     private final RaftPeerId id;
     private final RaftServer server;
     private final @Nullable TlsIdentity identity;
-    private final GroupFinder groupFinder;
+    private final MemberAudit audit;
+    private final MemberHealth health;
+    private final LeaderExpiry expiry;
+
+    /** Null if the folder had the metadata at the start. */
+    private final @Nullable GroupJoin join;
 
     /** Null until the group is found. */
     private volatile @Nullable RaftGroupId group;
-
-    private volatile boolean closed;
 
     private volatile Consumer<Throwable> failureListener = fault -> LOG.debug("no listener for the failure", fault);
 
@@ -84,7 +90,7 @@ public final class MetaMember implements AutoCloseable {
     /** Creates the directory, but opens no port. Fails with category FATAL if the settings do not match the data. */
     public MetaMember(MetaSettings settings) throws IOException {
         this.settings = settings;
-        Files.createDirectories(settings.directory().resolve("raft"));
+        Files.createDirectories(settings.directory());
         this.times = new SystemTimes(settings.directory(), System::currentTimeMillis);
         this.machine = new MetaStateMachine(
                 settings.directory(),
@@ -95,8 +101,16 @@ public final class MetaMember implements AutoCloseable {
                 fault -> failureListener.accept(fault));
         this.id = RaftMembers.peerId(RaftMembers.self(settings));
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
-        this.groupFinder = new GroupFinder(settings, new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE));
-        Optional<GroupFile> record = groupFinder.findInFolder();
+        GroupAdminClient groupAdmin = new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE);
+        this.audit = new MemberAudit(settings, machine.checksums, groupAdmin);
+        this.health = new MemberHealth(settings, machine, leadership, audit.comparisons);
+        this.expiry = new LeaderExpiry(this, settings.timing());
+        GroupFinder finder = new GroupFinder(settings, groupAdmin);
+        Optional<GroupFile> record = finder.findInFolder();
+        Files.createDirectories(settings.directory().resolve("raft"));
+        this.join = record.isPresent()
+                ? null
+                : new GroupJoin(settings, finder, groupAdmin, this::open, fault -> failureListener.accept(fault));
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -104,9 +118,8 @@ public final class MetaMember implements AutoCloseable {
                 .setParameters(RaftSetup.tls(identity))
                 .setStateMachine(machine);
         if (record.isPresent()) {
-            record.get().save(settings.directory());
             this.group = record.get().id();
-            builder.setGroup(RaftMembers.of(record.get(), RaftMembers.self(settings)));
+            builder.setGroup(RaftMembers.of(record.get()));
         }
         this.server = builder.build();
     }
@@ -114,6 +127,20 @@ public final class MetaMember implements AutoCloseable {
     /** Registers a listener before the start for failures that need a restart. Any thread calls it, once or more. */
     public void onFailure(Consumer<Throwable> listener) {
         failureListener = listener;
+    }
+
+    /** Never lets a lease expire while this member runs. For the gateway in the same process, however slow it is. */
+    public void keepLease(Supplier<Command.RenewNode> renewal) {
+        expiry.keepLease(renewal);
+    }
+
+    /** Registers the metrics of this member. */
+    public void measure(Meters meters) {
+        meters.gauge("mqtt_meta_member_ready", () -> isReady() ? 1 : 0);
+        meters.gauge(
+                "mqtt_meta_members_differing",
+                () -> audit.comparisons.differing().size());
+        meters.gauge("mqtt_meta_damages", () -> audit.damages().size());
     }
 
     /** Starts the member and waits for a leader. Without one in time, fails with RETRY and continues to run. */
@@ -124,13 +151,14 @@ public final class MetaMember implements AutoCloseable {
 
     /** Starts the member without waiting for a leader. */
     public void begin() throws IOException {
-        server.start();
-        if (group == null) {
-            DaemonThreads.named("mqtt-meta-group-search")
-                    .newThread(this::searchGroup)
-                    .start();
+        if (join == null) {
+            watch(division());
         }
-        LeaderExpiry expiry = new LeaderExpiry(this, settings.timing());
+        server.start();
+        if (join != null) {
+            DaemonThreads.named("mqtt-meta-group-search").newThread(join).start();
+        }
+        scheduler.every(expiry.pauseMillis(), this::requestChecksums);
         scheduler.every(expiry.pauseMillis(), expiry::runOnce);
         scheduler.every(expiry.pauseMillis(), this::observeTime);
         if (identity != null) {
@@ -149,48 +177,41 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
-    /** Whether this member has applied all that the leader has committed. It knows the leader before that. */
     private boolean hasCaughtUp() {
         try {
-            DivisionInfo info = division().getInfo();
-            return division().getCommitInfos().stream()
-                    .filter(each -> RaftPeerId.valueOf(each.getServer().getId()).equals(info.getLeaderId()))
-                    .anyMatch(leader -> leader.getCommitIndex() <= info.getLastAppliedIndex());
+            return MemberHealth.hasCaughtUp(division());
         } catch (IOException e) {
             LOG.debug("no leader", e);
             return false;
         }
     }
 
-    private void searchGroup() {
-        try {
-            for (long pause = 1; !closed; pause = Math.min(2 * pause, MAX_SEARCH_PAUSE_MILLIS)) {
-                Optional<GroupFile> found = groupFinder.askOthers();
-                if (found.isPresent()) {
-                    join(found.get());
-                    return;
-                }
-                TimeUnit.MILLISECONDS.sleep(pause);
-            }
-        } catch (IOException | RuntimeException e) {
-            if (!closed) {
-                LOG.error("member={} cannot join its group", id, e);
-                failureListener.accept(e);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void join(GroupFile record) throws IOException {
-        LOG.info("member={} joins group={} first={}", id, record.id(), record.first());
+    private RaftServer.Division open(GroupFile record) throws IOException {
         record.save(settings.directory());
-        RaftClientReply reply = server.groupManagement(GroupManagementRequest.newAdd(
-                callerId, id, calls.incrementAndGet(), RaftMembers.of(record, settings.self())));
+        RaftClientReply reply = server.groupManagement(
+                GroupManagementRequest.newAdd(callerId, id, calls.incrementAndGet(), RaftMembers.of(record)));
         if (!reply.isSuccess()) {
             throw new IOException("the group " + record.id() + " cannot be joined", reply.getException());
         }
         group = record.id();
+        RaftServer.Division division = division();
+        JoinFile.load(settings.directory())
+                .ifPresent(joining -> onScheduler(new ElectionHold(
+                        division, () -> joining.isAddedBy(division.getRaftConf(), settings.self()), scheduler)));
+        watch(division);
+        return division;
+    }
+
+    private void watch(RaftServer.Division division) {
+        machine.describeMembers(() -> health.members(division));
+        audit.begin(division, this::handOver);
+    }
+
+    private void requestChecksums() {
+        if (!followers().isEmpty() && machine.checksums.claimDue()) {
+            CompletionStage<Reply> unused = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
+                    .whenComplete((reply, fault) -> LOG.debug("checksums requested", fault));
+        }
     }
 
     /** @throws GatewayException of category RETRY if there is no leader in time */
@@ -205,41 +226,25 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
-    /** Whether this member runs in its group and knows a leader. */
+    /** Whether this member votes in its group, knows a leader, and has caught up with the same state as the others. */
     public boolean isReady() {
         return obstacle().isEmpty();
     }
 
     /** The reason why this member is not ready, for operators; empty if it is ready. */
     public Optional<String> obstacle() {
-        if (group == null) {
-            return Optional.of("no group yet: " + groupFinder.obstacle());
-        }
+        Optional<String> joining = join == null ? Optional.empty() : join.obstacle();
         try {
-            return Optional.ofNullable(obstacle(division()));
+            return joining.isPresent() ? joining : health.obstacle(division());
         } catch (IOException e) {
             return Optional.of("not running: " + e.getMessage());
         }
     }
 
-    private @Nullable String obstacle(RaftServer.Division division) {
-        List<String> members = RaftMembers.names(division.getRaftConf().getCurrentPeers());
-        if (!members.contains(RaftMembers.self(settings))) {
-            return members.isEmpty()
-                    ? "not a member yet: the leader has not sent anything"
-                    : "not a member of the group " + String.join(",", members) + ": run meta.sh members add "
-                            + settings.self() + ", or stop this member and delete " + settings.directory();
-        }
-        if (!server.getLifeCycleState().isRunning() || !division.getInfo().isAlive()) {
-            return machine.isRemoved()
-                    ? "not a member any more: the others have removed " + settings.self() + "; stop it and delete "
-                            + settings.directory()
-                    : "stopped by a fault: see the log";
-        }
-        if (division.getInfo().getLeaderId() == null || (isLeader() && leadership.leadsForMillis() < 0)) {
-            return "no leader: too few members run";
-        }
-        return null;
+    /** What an operator must deal with, even if this member is ready. Each text has the cause and the remedy. */
+    public List<String> problems() {
+        return Stream.concat(audit.comparisons.problem().stream(), audit.damages().stream())
+                .toList();
     }
 
     public boolean isLeader() {
@@ -257,10 +262,17 @@ public final class MetaMember implements AutoCloseable {
             DivisionInfo info = division().getInfo();
             return "member=" + id + " role=" + info.getCurrentRole() + " leader=" + info.getLeaderId() + " term="
                     + info.getCurrentTerm() + " applied=" + info.getLastAppliedIndex() + " state="
-                    + info.getLifeCycleState();
+                    + info.getLifeCycleState() + checksum();
         } catch (IOException e) {
             return "member=" + id + " state=" + server.getLifeCycleState() + " fault=" + e;
         }
+    }
+
+    private String checksum() {
+        Map.Entry<Long, Long> last = machine.checksums.latest().lastEntry();
+        return last == null
+                ? ""
+                : " checksum=" + StateChecksums.hex(last.getValue()) + " checksumIndex=" + last.getKey();
     }
 
     private RaftServer.Division division() throws IOException {
@@ -347,6 +359,15 @@ public final class MetaMember implements AutoCloseable {
         }
     }
 
+    /** Lets another member lead, if this one does. */
+    private void handOver() {
+        for (RaftPeerId next : followers()) {
+            if (transferLeadership(next)) {
+                break;
+            }
+        }
+    }
+
     /** Waits for the follower to catch up, and returns whether it is the new leader. */
     private boolean transferLeadership(RaftPeerId next) {
         RaftGroupId known = Objects.requireNonNull(group, "a leader has a group");
@@ -373,12 +394,11 @@ public final class MetaMember implements AutoCloseable {
     /** Stops the member. A leader first transfers its leadership, because an election takes a second or more. */
     @Override
     public void close() throws IOException {
-        closed = true;
-        for (RaftPeerId next : followers()) {
-            if (transferLeadership(next)) {
-                break;
-            }
+        if (join != null) {
+            join.close();
         }
+        audit.close();
+        handOver();
         scheduler.close();
         LimitedClose.close(this::closeServer, CLOSE_PATIENCE);
     }

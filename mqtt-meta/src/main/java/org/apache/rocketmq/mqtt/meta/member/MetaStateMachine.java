@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -58,6 +59,7 @@ final class MetaStateMachine extends BaseStateMachine {
 
     private final SnapshotStorage snapshots;
     private final ExecutorService readers = DaemonThreads.pool("mqtt-meta-reader", 2, WAITING_QUERIES);
+    final StateChecksums checksums = new StateChecksums();
     private final LiveState live;
     private final RoutePolls routePolls;
     private final Leadership leadership;
@@ -66,6 +68,8 @@ final class MetaStateMachine extends BaseStateMachine {
     private final Consumer<Throwable> failure;
 
     private volatile boolean removed;
+
+    private volatile Supplier<List<Answer.Member>> members = List::of;
 
     /** The role of this member in the Raft group; null before the start. */
     private volatile @Nullable DivisionInfo info;
@@ -89,6 +93,11 @@ final class MetaStateMachine extends BaseStateMachine {
         this.failure = failure;
     }
 
+    /** Sets the source of the members in answers about the cluster. */
+    void describeMembers(Supplier<List<Answer.Member>> known) {
+        members = known;
+    }
+
     RoutePolls routePolls() {
         return routePolls;
     }
@@ -107,7 +116,7 @@ final class MetaStateMachine extends BaseStateMachine {
         });
     }
 
-    private void open() throws IOException {
+    void open() throws IOException {
         live.open(snapshots);
         MetaState state = live.state();
         setLastAppliedTermIndex(TermIndex.valueOf(state.appliedTerm(), state.appliedIndex()));
@@ -155,7 +164,7 @@ final class MetaStateMachine extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
         MetaState state = live.state();
-        if (entry.getIndex() <= state.appliedIndex()) {
+        if (isApplied(state, entry.getTerm(), entry.getIndex())) {
             return CompletableFuture.completedFuture(Message.EMPTY);
         }
         try {
@@ -163,6 +172,9 @@ final class MetaStateMachine extends BaseStateMachine {
             Entry content = read(transaction);
             Reply reply = state.apply(entry.getTerm(), entry.getIndex(), content);
             logRefusedGateways(content, reply);
+            if (StateChecksums.isRequest(content)) {
+                checksums.take(state);
+            }
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             return CompletableFuture.completedFuture(RaftMembers.message(MetaCodec.REPLY.encode(reply)));
         } catch (IllegalArgumentException e) {
@@ -173,6 +185,19 @@ final class MetaStateMachine extends BaseStateMachine {
         } catch (RuntimeException e) {
             throw failed("an entry cannot be applied, index=" + entry.getIndex(), e);
         }
+    }
+
+    /** Stops the member if the tables have another entry at this index, because the log was cut and written again. */
+    private boolean isApplied(MetaState state, long term, long index) {
+        if (index > state.appliedIndex()) {
+            return false;
+        }
+        if (index == state.appliedIndex() ? term != state.appliedTerm() : term > state.appliedTerm()) {
+            String why = "the log has entry " + index + " of term " + term + ", but the tables end with entry "
+                    + state.appliedIndex() + " of term " + state.appliedTerm() + "; the next start rebuilds them";
+            throw failed(why, new GatewayException(Category.FATAL, why));
+        }
+        return true;
     }
 
     private static void logRefusedGateways(Entry entry, Reply reply) {
@@ -189,11 +214,7 @@ final class MetaStateMachine extends BaseStateMachine {
     private static Entry read(TransactionContext transaction) {
         return transaction.getStateMachineContext() instanceof Entry known
                 ? known
-                : MetaCodec.ENTRY.decode(transaction
-                        .getLogEntry()
-                        .getStateMachineLogEntry()
-                        .getLogData()
-                        .asReadOnlyByteBuffer());
+                : RaftMembers.content(transaction.getLogEntry());
     }
 
     /** @return the exception, which makes the library stop the member */
@@ -231,7 +252,7 @@ final class MetaStateMachine extends BaseStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         MetaState state = live.state();
-        if (index > state.appliedIndex()) {
+        if (!isApplied(state, term, index)) {
             try {
                 state.advance(term, index);
             } catch (RuntimeException e) {
@@ -309,6 +330,9 @@ final class MetaStateMachine extends BaseStateMachine {
 
     /** Answers from the entries that this member has applied. */
     Answer answer(Query query) {
+        if (query.equals(StateChecksums.QUERY)) {
+            return checksums.answer();
+        }
         Answer answer = live.ask(query);
         return answer instanceof Answer.ClusterView view ? withMembers(view) : times.in(answer);
     }
@@ -323,7 +347,7 @@ final class MetaStateMachine extends BaseStateMachine {
         List<Answer.Living> nodes = view.nodes().stream()
                 .map(living -> new Answer.Living(living.node(), living.silentMillis() + Math.max(0, passedMillis)))
                 .toList();
-        return new Answer.ClusterView(RaftMembers.known(known.getRoleInfoProto()), nodes, view.duties());
+        return new Answer.ClusterView(members.get(), nodes, view.duties());
     }
 
     @Override
@@ -339,6 +363,7 @@ final class MetaStateMachine extends BaseStateMachine {
     @Override
     public void close() {
         readers.shutdownNow();
+        checksums.close();
         getLifeCycle().checkStateAndClose(live::close);
     }
 }

@@ -5,25 +5,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.impl.ServerImplUtils;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The folder in which the Raft library stores the log of a group. Used only while no server runs. */
+/** The folder in which the Raft library stores the log of a group. Changed only while no server runs. */
 final class RaftLogFolder {
 
     private static final String CONFIGURATION = "raft-meta.conf";
@@ -59,6 +58,12 @@ final class RaftLogFolder {
         return found.stream().findFirst().map(RaftLogFolder::new);
     }
 
+    /** The folder of a group, which need not exist. */
+    static RaftLogFolder of(Path directory, RaftGroupId group) {
+        return new RaftLogFolder(
+                directory.resolve("raft").resolve(group.getUuid().toString()));
+    }
+
     /** The Raft library would open every log in the folder. */
     private static void moveStrayLog(Path raft, String ownId) throws IOException {
         Path stray = raft.resolve(FIXED_ID);
@@ -79,14 +84,49 @@ final class RaftLogFolder {
 
     /** The members according to the last applied configuration; empty if none was applied yet. */
     Optional<List<String>> members() throws IOException {
+        return applied().map(stored -> RaftMembers.names(stored.getCurrentPeers()));
+    }
+
+    private Optional<RaftConfiguration> applied() throws IOException {
         Path file = configurationFile();
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            RaftConfiguration stored = LogProtoUtils.toRaftConfiguration(LogEntryProto.parseFrom(in));
-            return Optional.of(RaftMembers.names(stored.getCurrentPeers()));
+            return Optional.of(LogProtoUtils.toRaftConfiguration(LogEntryProto.parseFrom(in)));
         }
+    }
+
+    /** The configuration that counts in an election. It may not be applied yet. */
+    Optional<RaftConfiguration> latestConfiguration() throws IOException {
+        List<RaftConfiguration> found = new ArrayList<>(applied().stream().toList());
+        scan(entry -> {
+            if (entry.hasConfigurationEntry()) {
+                found.add(LogProtoUtils.toRaftConfiguration(entry));
+            }
+        });
+        return found.stream().max(Comparator.comparingLong(RaftConfiguration::getLogEntryIndex));
+    }
+
+    /** Reads the whole log. */
+    LogScan scan(Consumer<LogEntryProto> reader) throws IOException {
+        return new LogScan(reader).readAll(segments(), snapshotIndex() + 1);
+    }
+
+    /** The files with entries, oldest first. */
+    List<Path> segments() throws IOException {
+        return LogScan.segments(files(root.resolve("current")));
+    }
+
+    Path snapshotFolder() {
+        return root.resolve("sm");
+    }
+
+    private long snapshotIndex() throws IOException {
+        return files(snapshotFolder()).stream()
+                .mapToLong(SnapshotStorage::indexOf)
+                .max()
+                .orElse(-1);
     }
 
     /** Moves the log to a new group with one member. The former members do not know its id, so they have no part. */
@@ -118,23 +158,7 @@ final class RaftLogFolder {
 
     /** The last index of the log and of the snapshots. A snapshot from a leader can be ahead of the log. */
     private long lastIndex() throws IOException {
-        AtomicLong last = new AtomicLong(-1);
-        for (Path file : files(root.resolve("current"))) {
-            LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-            if (segment != null) {
-                LogSegment.readSegmentFile(
-                        file.toFile(),
-                        segment.getStartEnd(),
-                        RaftSetup.MAX_ENTRY_SIZE,
-                        CorruptionPolicy.WARN_AND_RETURN,
-                        null,
-                        entry -> last.accumulateAndGet(entry.getIndex(), Math::max));
-            }
-        }
-        for (Path snapshot : files(root.resolve("sm"))) {
-            last.accumulateAndGet(SnapshotStorage.indexOf(snapshot), Math::max);
-        }
-        return last.get();
+        return Math.max(scan(entry -> {}).lastIndex(), snapshotIndex());
     }
 
     private static List<Path> files(Path directory) throws IOException {

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -13,9 +16,12 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer.Member;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 
 /** Converts addresses and other values to and from the types of the Raft library. */
 public final class RaftMembers {
@@ -36,17 +42,24 @@ public final class RaftMembers {
     }
 
     /**
-     * The initial group for the library, used until the log contains the members. A member that was added later starts
-     * as a listener. It must not vote, because it may have voted before it lost its disk.
+     * The initial group for the library, used until the log contains the members. It has none for a member that is
+     * added later. The library then neither votes nor starts elections before the leader finds that it has caught up.
      */
-    static RaftGroup of(GroupFile record, String self) {
-        return record.first().isEmpty()
-                ? RaftGroup.valueOf(
-                        record.id(),
-                        RaftPeer.newBuilder(peer(self))
-                                .setStartupRole(RaftPeerRole.LISTENER)
-                                .build())
-                : RaftGroup.valueOf(record.id(), peers(record.first()));
+    static RaftGroup of(GroupFile record) {
+        return RaftGroup.valueOf(record.id(), peers(record.first()));
+    }
+
+    /** The members of a configuration; during a change, the old and the new ones. */
+    static List<String> everyName(RaftConfiguration configuration) {
+        Set<String> all = new TreeSet<>(names(configuration.getCurrentPeers()));
+        all.addAll(names(configuration.getPreviousPeers()));
+        return List.copyOf(all);
+    }
+
+    /** The commands of a log entry. */
+    static Entry content(LogEntryProto entry) {
+        return MetaCodec.ENTRY.decode(
+                entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     }
 
     static List<RaftPeer> peers(Collection<String> names) {

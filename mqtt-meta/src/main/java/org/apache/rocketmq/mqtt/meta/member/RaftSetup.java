@@ -23,10 +23,10 @@ public final class RaftSetup {
     /** A log file is deleted as a whole, after a snapshot covers it. */
     private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("8MB");
 
-    static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("8MB");
+    private static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("8MB");
 
     /** The part size of a transferred snapshot. The library sends eight parts before the first is answered. */
-    private static final SizeInBytes CHUNK_SIZE = SizeInBytes.valueOf("2MB");
+    private static final SizeInBytes CHUNK_SIZE = SizeInBytes.valueOf("256KB");
 
     /**
      * The pauses of the leader after consecutive errors of a follower. They must be shorter than the heartbeat
@@ -77,6 +77,8 @@ public final class RaftSetup {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(1_100));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(200));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(800));
+        // a leader that lost its majority waits this long, although it may be the only member that can be elected
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(2_000));
     }
 
     /** An entry is on disk on a majority of the members before it is applied. */
@@ -86,7 +88,7 @@ public final class RaftSetup {
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_ENTRY_SIZE);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, ERROR_PAUSES);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("16MB"));
-        // an incomplete last entry was not acknowledged; the process or the power failed while it was written
+        // only for an incomplete last entry; FolderCheck has dealt with any other damage
         RaftServerConfigKeys.Log.setCorruptionPolicy(
                 properties, RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
@@ -103,8 +105,8 @@ public final class RaftSetup {
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, (int) Math.min(1_024, every));
-        // While a member opens its port, a leader that sends a snapshot needs eight times this timeout to notice it. 2
-        // MB/s are enough for the parts in transit.
+        // While a member opens its port, a leader that sends a snapshot needs eight times this timeout to notice it.
+        // 256 KB/s are enough for the parts in transit.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, CHUNK_SIZE);
     }

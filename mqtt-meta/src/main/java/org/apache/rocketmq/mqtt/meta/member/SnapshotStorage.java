@@ -62,7 +62,11 @@ final class SnapshotStorage implements StateMachineStorage {
 
     @Override
     public void init(RaftStorage storage) throws IOException {
-        directory = storage.getStorageDir().getStateMachineDir().toPath();
+        open(storage.getStorageDir().getStateMachineDir().toPath());
+    }
+
+    void open(Path folder) throws IOException {
+        directory = folder;
         reload();
         for (Path unfinished : list(name -> name.startsWith("checkpoint.") && name.endsWith(UNFINISHED))) {
             FileUtils.deleteFully(unfinished); // the process stopped while it took this snapshot

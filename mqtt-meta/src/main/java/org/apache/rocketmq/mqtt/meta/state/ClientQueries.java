@@ -73,7 +73,8 @@ record ClientQueries(TableStore store) {
         byte[] prefix = Keys.join(owner, Keys.of(query.prefix()));
         List<Answer.Client> found = new ArrayList<>();
         String last = null;
-        try (RocksIterator rows = store.scan(isOfNode ? Table.ROUTES : Table.CLAIMS)) {
+        try (RangeScan scan = store.scan(isOfNode ? Table.ROUTES : Table.CLAIMS, Keys.end(prefix))) {
+            RocksIterator rows = scan.rows;
             rows.seek(query.after() == null ? prefix : Keys.join(owner, Keys.after(Keys.of(query.after()))));
             for (int read = 0; rows.isValid() && Keys.startsWith(rows.key(), prefix); read++) {
                 if (found.size() == query.most() || read == MAX_ROWS) {

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes the keys of rows. Node names end with a zero byte, which no key contains. Numbers are big-endian. */
 final class Keys {
@@ -16,6 +17,9 @@ final class Keys {
     static final byte[] BY_TIME = {1};
     static final byte[] BY_EXPIRY = {2};
     static final byte[] BY_CLAIM_TIME = {3};
+
+    /** The keys in {@link Table#IDLE} begin with their time. */
+    static final byte[] BY_END = {};
 
     private static final byte[] END = {0};
 
@@ -93,6 +97,18 @@ final class Keys {
 
     static boolean startsWith(byte[] key, byte[] prefix) {
         return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
+    /** The first key after all keys with a prefix; null if there is none. */
+    static byte @Nullable [] end(byte[] prefix) {
+        for (int length = prefix.length; length > 0; length--) {
+            if (prefix[length - 1] != (byte) 0xFF) {
+                byte[] end = Arrays.copyOf(prefix, length);
+                end[length - 1]++;
+                return end;
+            }
+        }
+        return null;
     }
 
     /** The next key after the given one. */

@@ -121,14 +121,42 @@ public final class MetaState implements AutoCloseable {
 
     /** Whether {@link #nextDueMillis} has come. Mostly needs no search. */
     public boolean isAnythingDue(long nowMillis) {
-        long earliest = Math.min(store.earliest.of(Keys.BY_CLAIM_TIME), store.earliest.of(Keys.BY_EXPIRY));
-        return earliest <= nowMillis && nextDueMillis() <= nowMillis;
+        return whileOpen(() -> isDue(Keys.BY_CLAIM_TIME, nowMillis) || isDue(Keys.BY_EXPIRY, nowMillis));
+    }
+
+    private boolean isDue(byte[] kind, long nowMillis) {
+        long earliest = store.earliest.of(kind);
+        if (earliest > nowMillis) {
+            return false;
+        }
+        try (RangeScan scan = store.scan(Table.REMOVED, Keys.end(Keys.join(kind, Keys.of(nowMillis))))) {
+            scan.rows.seek(Keys.join(kind, Keys.of(earliest)));
+            TableStore.check(scan.rows);
+            return scan.rows.isValid();
+        }
     }
 
     private long firstTime(byte[] kind) {
         byte[] from = Keys.join(kind, Keys.of(store.earliest.of(kind)));
         SortedMap<byte[], byte[]> first = store.rows(Table.REMOVED, from, kind, 1);
         return first.isEmpty() ? Long.MAX_VALUE : Keys.number(first.firstKey(), kind.length);
+    }
+
+    /** Keeps the present rows for a checksum. Takes no time; for the thread that applies entries. */
+    public FrozenState freeze() {
+        return whileOpen(() -> new FrozenState(store, head.index, this::ifOpen));
+    }
+
+    private boolean ifOpen(Runnable call) {
+        lifetime.readLock().lock();
+        try {
+            if (!isClosed) {
+                call.run();
+            }
+            return !isClosed;
+        } finally {
+            lifetime.readLock().unlock();
+        }
     }
 
     /** Copies the state between two entries to a new directory of the same file system, mostly with links. */

@@ -64,9 +64,11 @@ record QueryHandler(TableStore store, StateHeader head) {
         RetainedScan filterScan = new RetainedScan(find.filter());
         List<Message> found = new ArrayList<>();
         long bytes = 0;
-        try (RocksIterator topics = store.scan(Table.RETAINED)) {
+        byte[] prefix = Keys.of(find.filter().value().split("/?[+#]", 2)[0]);
+        try (RangeScan scan = store.scan(Table.RETAINED, Keys.end(prefix))) {
+            RocksIterator topics = scan.rows;
             if (find.after() == null) {
-                topics.seekToFirst();
+                topics.seek(prefix);
             } else {
                 topics.seek(Keys.after(Keys.of(find.after().value())));
             }
@@ -196,7 +198,7 @@ record QueryHandler(TableStore store, StateHeader head) {
 
     private boolean hasWills(String node) {
         byte[] prefix = Keys.dueOf(node, true);
-        return !store.rows(Table.DUE_OF, prefix, prefix, 1).isEmpty();
+        return head.dueWills > 0 && !store.rows(Table.DUE_OF, prefix, prefix, 1).isEmpty();
     }
 
     private Answer wills(Query.DueWills query) {
@@ -206,9 +208,10 @@ record QueryHandler(TableStore store, StateHeader head) {
         }
         byte[] prefix = Keys.dueOf(query.node(), true);
         long bytes = 0;
-        try (RocksIterator byNodeKeys = store.scan(Table.DUE_OF)) {
+        try (RangeScan scan = store.scan(Table.DUE_OF, Keys.end(prefix))) {
+            RocksIterator byNodeKeys = scan.rows;
             byNodeKeys.seek(Keys.join(prefix, Keys.of(query.afterEpoch() + 1)));
-            for (; byNodeKeys.isValid() && Keys.startsWith(byNodeKeys.key(), prefix); byNodeKeys.next()) {
+            for (; byNodeKeys.isValid(); byNodeKeys.next()) {
                 DueWillRow row = store.get(Table.DUE, Keys.of(Keys.number(byNodeKeys.key(), prefix.length)));
                 if (row == null) {
                     continue; // published after the scan began

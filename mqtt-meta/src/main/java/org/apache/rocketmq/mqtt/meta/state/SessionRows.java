@@ -253,11 +253,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
     /** @return the number of deleted sessions */
     int expire(long disconnectedBefore, int most, LongFunction<String> newNode) {
         int expired = 0;
-        for (byte[] key :
-                transaction.rows(Table.IDLE, Table.NONE, Math.max(0, most)).keySet()) {
-            if (Keys.number(key, 0) >= disconnectedBefore) {
-                break;
-            }
+        for (byte[] key : transaction.takeTimed(Keys.BY_END, Math.max(0, disconnectedBefore) - 1, Math.max(0, most))) {
             ClientId client = new ClientId(Keys.idleClient(key));
             ClaimRow row = latest(client);
             if (row == null) {

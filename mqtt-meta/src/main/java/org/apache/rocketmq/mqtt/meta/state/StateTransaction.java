@@ -56,9 +56,7 @@ final class StateTransaction implements AutoCloseable {
     }
 
     <R> void put(Table<R> table, byte[] key, R row) {
-        if (table.equals(Table.REMOVED)) {
-            store.earliest.added(key);
-        }
+        store.earliest.added(table, key);
         TableStore.run(
                 "put", () -> changes.put(store.family(table), key, table.rows().encode(row)));
     }
@@ -69,12 +67,12 @@ final class StateTransaction implements AutoCloseable {
 
     /** Returns a copy of the first rows with a key prefix. */
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] prefix, int most) {
-        try (RocksIterator rows = changes.newIteratorWithBase(store.family(table), store.scan(table))) {
-            return TableStore.read(rows, table, prefix, prefix, most);
+        try (RangeScan scan = store.scan(table, Keys.end(prefix), changes)) {
+            return TableStore.read(scan.rows, table, prefix, prefix, most);
         }
     }
 
-    /** Keys of a kind in {@link Table#REMOVED} with a time up to {@code last}. The caller deletes them. */
+    /** Keys of a kind with a time up to {@code last}. The caller deletes them. */
     List<byte[]> takeTimed(byte[] kind, long last, int most) {
         long from = store.earliest.of(kind);
         List<byte[]> taken = new ArrayList<>();
@@ -82,7 +80,8 @@ final class StateTransaction implements AutoCloseable {
             return taken;
         }
         long next = Long.MAX_VALUE;
-        try (RocksIterator rows = changes.newIteratorWithBase(store.family(Table.REMOVED), store.scan(Table.REMOVED))) {
+        try (RangeScan scan = store.scan(kind.length == 0 ? Table.IDLE : Table.REMOVED, Keys.end(kind), changes)) {
+            RocksIterator rows = scan.rows;
             rows.seek(Keys.join(kind, Keys.of(from)));
             for (; rows.isValid() && Keys.startsWith(rows.key(), kind); rows.next()) {
                 long time = Keys.number(rows.key(), kind.length);

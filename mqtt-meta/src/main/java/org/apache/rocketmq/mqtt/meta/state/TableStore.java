@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.RocksObject;
+import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -67,6 +70,7 @@ final class TableStore implements AutoCloseable {
     private final Map<Table<?>, ColumnFamilyHandle> families = new HashMap<>();
     private final WriteOptions unforced = own(new WriteOptions());
     private final ReadOptions readOptions = own(new ReadOptions());
+    private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
     private final RocksDB db;
 
     /** Opens the tables in a directory, and creates missing ones. */
@@ -143,8 +147,8 @@ final class TableStore implements AutoCloseable {
 
     /** Returns the first rows from a key on, as long as they have the prefix. */
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] from, byte[] prefix, int most) {
-        try (RocksIterator rows = scan(table)) {
-            return read(rows, table, from, prefix, most);
+        try (RangeScan scan = scan(table, Keys.end(prefix))) {
+            return read(scan.rows, table, from, prefix, most);
         }
     }
 
@@ -161,9 +165,36 @@ final class TableStore implements AutoCloseable {
         return found;
     }
 
-    /** Returns an iterator without a position. The caller must close it, and call {@link #check} at its end. */
-    RocksIterator scan(Table<?> table) {
-        return db.newIterator(family(table));
+    /** @param end first key after the range; null for the end of the table */
+    RangeScan scan(Table<?> table, byte @Nullable [] end) {
+        return new RangeScan(end, options -> db.newIterator(family(table), options));
+    }
+
+    /** Includes changes that are not written yet. These can lie after the end. */
+    RangeScan scan(Table<?> table, byte @Nullable [] end, WriteBatchWithIndex changes) {
+        return new RangeScan(
+                end, options -> changes.newIteratorWithBase(family(table), db.newIterator(family(table), options)));
+    }
+
+    /** Reads a table as it was at a snapshot, and leaves the cache to the queries. */
+    RangeScan scanAt(Table<?> table, Snapshot snapshot) {
+        return new RangeScan(
+                null,
+                options -> db.newIterator(
+                        family(table), options.setSnapshot(snapshot).setFillCache(false)));
+    }
+
+    /** Keeps the present rows readable, until {@link #release} or {@link #close}. */
+    Snapshot snapshot() {
+        Snapshot snapshot = db.getSnapshot();
+        snapshots.add(snapshot);
+        return snapshot;
+    }
+
+    void release(Snapshot snapshot) {
+        if (snapshots.remove(snapshot)) {
+            db.releaseSnapshot(snapshot);
+        }
     }
 
     /** Tells the end of a table from an error, when an iterator is not valid any more. */
@@ -213,6 +244,7 @@ final class TableStore implements AutoCloseable {
     /** Closes native objects in reverse order of their creation. */
     @Override
     public void close() {
+        snapshots.forEach(this::release);
         while (!owned.isEmpty()) {
             owned.pop().close();
         }

@@ -16,8 +16,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** Reads all rows of all tables of a state, without the code under test. */
-final class TableDump {
+/** Reads and changes the rows of a state, without the code under test. */
+public final class TableDump {
 
     private TableDump() {}
 
@@ -29,12 +29,7 @@ final class TableDump {
 
     static Map<String, String> of(Path directory) throws RocksDBException {
         Map<String, String> rows = new TreeMap<>();
-        List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        try (Options options = new Options()) {
-            for (byte[] family : RocksDB.listColumnFamilies(options, directory.toString())) {
-                families.add(new ColumnFamilyDescriptor(family));
-            }
-        }
+        List<ColumnFamilyDescriptor> families = families(directory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (DBOptions options = new DBOptions();
                 RocksDB db = RocksDB.openReadOnly(options, directory.toString(), families, handles)) {
@@ -49,6 +44,30 @@ final class TableDump {
             }
         }
         return rows;
+    }
+
+    /** Deletes a row of a closed state. */
+    public static void deleteRow(Path directory, String table, String key) {
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (DBOptions options = new DBOptions();
+                RocksDB db = RocksDB.open(options, directory.toString(), families(directory), handles)) {
+            for (ColumnFamilyHandle handle : handles) {
+                if (new String(handle.getName(), StandardCharsets.US_ASCII).equals(table)) {
+                    db.delete(handle, key.getBytes(StandardCharsets.UTF_8));
+                }
+                handle.close();
+            }
+        } catch (RocksDBException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static List<ColumnFamilyDescriptor> families(Path directory) throws RocksDBException {
+        try (Options options = new Options()) {
+            return RocksDB.listColumnFamilies(options, directory.toString()).stream()
+                    .map(ColumnFamilyDescriptor::new)
+                    .toList();
+        }
     }
 
     private static String hex(byte[] bytes) {

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+
+/** Tells operators of a gateway what is wrong with the members, from the view of the leader. */
+final class MemberProblems {
+
+    /** Longer than a restart of a member. */
+    private static final long SILENT_MILLIS = 30_000;
+
+    private MemberProblems() {}
+
+    /** Each text has the cause and the remedy. */
+    static List<String> of(List<Answer.Member> members) {
+        List<String> problems = new ArrayList<>();
+        for (Answer.Member member : members) {
+            String name = "metadata member " + member.address();
+            if (member.role().endsWith(Answer.Member.DIFFERS)) {
+                problems.add(name + " has other metadata than the rest: run meta.sh members verify, and give the "
+                        + "member that differs an empty data folder");
+            } else if (member.role().equals(Answer.Member.JOINING)) {
+                problems.add(name + " receives the metadata and has no vote yet: keep all other members running");
+            } else if (member.silentMillis() > SILENT_MILLIS) {
+                problems.add(name + " does not answer the leader: start it, or see meta.sh status on its host");
+            }
+        }
+        if (members.size() == 2 && problems.isEmpty()) {
+            problems.add("the metadata has two members, and stops if one fails: start or add a third");
+        }
+        return problems;
+    }
+}

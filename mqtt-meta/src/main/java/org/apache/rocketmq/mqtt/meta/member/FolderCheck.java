@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks before the Raft library starts that the log of a member is intact and reaches as far as its tables. A member
+ * of a group whose log has lost entries must not vote, so it sets its files aside and joins again. A single member
+ * replaces the log by a snapshot of its tables, if no entry is lost that way.
+ */
+final class FolderCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FolderCheck.class);
+
+    private final Path directory;
+    private final String self;
+    private final GroupFile group;
+    private final RaftLogFolder log;
+    private final SnapshotStorage snapshots = new SnapshotStorage(1);
+
+    FolderCheck(Path directory, String self, GroupFile group) {
+        this.directory = directory;
+        this.self = self;
+        this.group = group;
+        this.log = RaftLogFolder.of(directory, group.id());
+    }
+
+    /**
+     * @return false if the folder has no metadata any more, and the member must ask the others for their group
+     * @throws IOException also if a single member has lost an entry
+     */
+    boolean passes() throws IOException {
+        if (!Files.exists(directory.resolve("state"))
+                && log.segments().isEmpty()
+                && !group.first().isEmpty()) {
+            return true;
+        }
+        snapshots.open(log.snapshotFolder());
+        LiveState live = new LiveState(directory, () -> {});
+        String fault;
+        List<String> members;
+        try {
+            live.open(snapshots);
+            Optional<String> found = findFault(live.state());
+            if (found.isEmpty()) {
+                return true;
+            }
+            fault = found.get();
+            members = log.latestConfiguration().map(RaftMembers::everyName).orElse(group.first());
+            if (members.equals(List.of(self))) {
+                repair(live.state(), fault);
+                return true;
+            }
+        } finally {
+            live.close();
+        }
+        new DamagedFiles(directory).setAside(fault, members);
+        return false;
+    }
+
+    private Optional<String> findFault(MetaState state) throws IOException {
+        long applied = state.appliedIndex();
+        AtomicLong termInLog = new AtomicLong(state.appliedTerm());
+        LogScan scan = log.scan(entry -> {
+            if (entry.getIndex() == applied && applied > snapshots.latestIndex()) {
+                termInLog.set(entry.getTerm());
+            }
+        });
+        long last = Math.max(scan.lastIndex(), snapshots.latestIndex());
+        if (scan.damage().isPresent()) {
+            return scan.damage().map(LogScan.Damage::text);
+        } else if (applied > last) {
+            return Optional.of("log entry " + (last + 1) + " is damaged or missing: the log in " + directory
+                    + " ends before it, but the tables reach to entry " + applied);
+        } else if (termInLog.get() != state.appliedTerm()) {
+            return Optional.of("the tables in " + directory + " have entry " + applied + " of term "
+                    + state.appliedTerm() + ", but the log has one of term " + termInLog);
+        } else if (last < 0 && group.first().isEmpty()) {
+            return Optional.of("the log in " + directory + " is empty");
+        }
+        return Optional.empty();
+    }
+
+    /** A single member commits each entry of its log, so the intact ones after the tables can be applied. */
+    private void repair(MetaState state, String fault) throws IOException {
+        LogScan scan = log.scan(entry -> applyIfNext(state, entry));
+        long needed = Math.max(
+                scan.lastIndex(), scan.damage().map(LogScan.Damage::index).orElse(-1L));
+        if (state.appliedIndex() < needed) {
+            throw new IOException(
+                    fault + "; the tables end at entry " + state.appliedIndex()
+                            + " (expected: restore a backup; or give up all later changes: delete the files log_* in that folder)");
+        }
+        snapshots.take(state);
+        DamagedFiles damaged = new DamagedFiles(directory);
+        damaged.begin(fault + "; the tables were kept");
+        for (Path segment : log.segments()) {
+            damaged.add(segment);
+        }
+        LOG.error("{}; a snapshot of the tables replaces the log up to entry {}", fault, state.appliedIndex());
+    }
+
+    private static void applyIfNext(MetaState state, LogEntryProto entry) {
+        if (entry.getIndex() != state.appliedIndex() + 1) {
+            return;
+        }
+        if (entry.hasStateMachineLogEntry()) {
+            state.apply(entry.getTerm(), entry.getIndex(), RaftMembers.content(entry));
+        } else {
+            state.advance(entry.getTerm(), entry.getIndex());
+        }
+    }
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.function.CheckedFunction;
+import org.apache.ratis.util.function.CheckedSupplier;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a member without data into its group, on the thread {@code mqtt-meta-group-search}.
+ *
+ * <p>If the group still lists the address, the member has lost votes and entries that the others count on. So it has
+ * the leader remove it, which needs a majority of the others. Only then does it receive entries, as a new member
+ * without a vote, and has the leader add it. An operator adds a member that was not listed.
+ */
+final class GroupJoin implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupJoin.class);
+
+    private static final long MAX_PAUSE_MILLIS = 500;
+
+    /** The leader continues a change after this time, so a longer one would only hide that it has failed. */
+    private static final Duration CHANGE_PATIENCE = Duration.ofSeconds(10);
+
+    private final Path directory;
+    private final String self;
+    private final GroupFinder finder;
+    private final GroupAdminClient groupAdmin;
+    private final CheckedFunction<GroupFile, RaftServer.Division, IOException> open;
+    private final Consumer<Throwable> failure;
+
+    private @Nullable JoinFile file;
+    private @Nullable RaftGroupId logged;
+
+    private volatile boolean closed;
+
+    /** Null when the member has joined. */
+    private volatile @Nullable Supplier<String> obstacle;
+
+    /** @param open lets the Raft server of the member run a group */
+    GroupJoin(
+            MetaSettings settings,
+            GroupFinder finder,
+            GroupAdminClient groupAdmin,
+            CheckedFunction<GroupFile, RaftServer.Division, IOException> open,
+            Consumer<Throwable> failure) {
+        this.directory = settings.directory();
+        this.self = settings.self();
+        this.finder = finder;
+        this.groupAdmin = groupAdmin;
+        this.open = open;
+        this.failure = failure;
+        this.file = finder.joining();
+        this.obstacle = () -> "no group yet: " + finder.obstacle();
+    }
+
+    /** What this member waits for, for operators; empty when it has joined. */
+    Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle).map(Supplier::get);
+    }
+
+    @Override
+    public void run() {
+        try {
+            GroupFile group = repeat(this::findGroup);
+            RaftServer.Division division = open.apply(group);
+            JoinFile joining = file;
+            if (joining != null) {
+                obstacle = () -> describe(division, joining);
+                repeat(() -> Optional.of(true).filter(done -> enter(division, joining)));
+                JoinFile.delete(directory);
+                LOG.info("member={} has all metadata and votes", self);
+            }
+            obstacle = null;
+        } catch (IOException | RuntimeException e) {
+            if (!closed) {
+                LOG.error("member={} cannot join its group", self, e);
+                failure.accept(e);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private <T> T repeat(CheckedSupplier<Optional<T>, IOException> attempt) throws IOException, InterruptedException {
+        for (long pause = 1; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
+            checkOpen();
+            Optional<T> result = attempt.get();
+            if (result.isPresent()) {
+                checkOpen();
+                return result.get();
+            }
+            TimeUnit.MILLISECONDS.sleep(pause);
+        }
+    }
+
+    private void checkOpen() throws IOException {
+        if (closed) {
+            throw new IOException("closed");
+        }
+    }
+
+    /** Returns a new group, or a running one that does not list this member. */
+    private Optional<GroupFile> findGroup() throws IOException {
+        Optional<GroupFile> found = finder.askOthers();
+        if (found.isEmpty()) {
+            obstacle = () -> "no group yet: " + finder.obstacle();
+            return found;
+        }
+        GroupFile group = found.get();
+        if (!group.id().equals(logged)) {
+            LOG.info("member={} joins group={} first={}", self, group.id(), group.first());
+            logged = group.id();
+        }
+        return !group.first().isEmpty() || leave(group.id()) ? found : Optional.empty();
+    }
+
+    private boolean leave(RaftGroupId id) throws IOException {
+        Optional<GroupInfo> found = leader(id);
+        if (found.isEmpty()) {
+            obstacle = () -> "not a member yet: this member has no metadata and must not vote, and the others have no "
+                    + "leader. Start them all; if only one has its metadata, run meta.sh members reset there";
+            return false;
+        }
+        GroupInfo group = found.get();
+        boolean isListed = group.members().contains(self);
+        boolean wasMember = isListed || (file != null && file.wasMember());
+        if (isListed) {
+            LOG.warn("member={} has no metadata: it leaves the group, and joins as a new member", self);
+            save(new JoinFile(group.members(), true, JoinFile.NEVER));
+        }
+        List<String> others =
+                group.members().stream().filter(member -> !member.equals(self)).toList();
+        long lastIndex;
+        try {
+            change(group, others); // also if nothing changes, because it succeeds only after a committed change
+            lastIndex = groupAdmin
+                    .ask(group.leader())
+                    .orElseThrow(() -> new IOException(group.leader() + ": has no group any more"))
+                    .lastIndex();
+        } catch (IOException e) {
+            LOG.debug("member={} has not left yet", self, e);
+            obstacle = () -> "not a member yet: the leader has not confirmed the members " + String.join(",", others)
+                    + ", most of which must run: " + GatewayException.plainText(e);
+            return false;
+        }
+        save(new JoinFile(others, wasMember, lastIndex));
+        return true;
+    }
+
+    private void save(JoinFile changed) throws IOException {
+        checkOpen();
+        changed.save(directory);
+        file = changed;
+    }
+
+    /** Returns whether this member has applied the configuration that adds it. */
+    private boolean enter(RaftServer.Division division, JoinFile joining) {
+        RaftConfiguration configuration = division.getRaftConf();
+        if (joining.isAddedBy(configuration, self)) {
+            return division.getInfo().getLastAppliedIndex() >= configuration.getLogEntryIndex();
+        }
+        if (joining.wasMember()) {
+            leader(division.getGroup().getGroupId())
+                    .filter(group -> !closed && !group.members().contains(self))
+                    .ifPresent(this::add);
+        }
+        return false;
+    }
+
+    private void add(GroupInfo group) {
+        try {
+            change(
+                    group,
+                    Stream.concat(group.members().stream(), Stream.of(self)).toList());
+        } catch (IOException e) {
+            LOG.debug("member={} is not added yet", self, e);
+        }
+    }
+
+    private void change(GroupInfo group, List<String> members) throws IOException {
+        RaftClientReply reply =
+                groupAdmin.change(group.leader(), group.id(), group.members(), members, CHANGE_PATIENCE);
+        if (!reply.isSuccess()) {
+            throw new IOException(String.valueOf(reply.getException()), reply.getException());
+        }
+    }
+
+    private Optional<GroupInfo> leader(RaftGroupId id) {
+        return GroupAdminClient.ofLeader(groupAdmin.askGroup(finder.others()))
+                .filter(group -> group.id().equals(id));
+    }
+
+    private String describe(RaftServer.Division division, JoinFile joining) {
+        DivisionInfo info = division.getInfo();
+        if (info.getLeaderId() != null) {
+            return "not a member yet: it receives the metadata, and has reached entry " + info.getLastAppliedIndex()
+                    + " of at least " + joining.afterIndex() + ". Keep all other members running";
+        }
+        return "not a member yet: the leader has not sent anything"
+                + (joining.wasMember()
+                        ? ". The other members must run, and reach " + self
+                        : ". Run meta.sh members add " + self);
+    }
+
+    /** Ends the thread after its present request. */
+    void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/**
+ * An iterator that ends before a key. Without that bound, RocksDB passes all deleted keys up to the next row, one by
+ * one. Owns the native objects, for one thread.
+ */
+final class RangeScan implements AutoCloseable {
+
+    private final @Nullable Slice bound;
+    private final ReadOptions options = new ReadOptions();
+
+    /** Has no position at first. Call {@link TableStore#check} at its end. */
+    final RocksIterator rows;
+
+    /** @param end first key after the range; null for the end of the table */
+    RangeScan(byte @Nullable [] end, Function<ReadOptions, RocksIterator> open) {
+        bound = end == null ? null : new Slice(end);
+        if (bound != null) {
+            options.setIterateUpperBound(bound);
+        }
+        rows = open.apply(options);
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+        options.close();
+        if (bound != null) {
+            bound.close();
+        }
+    }
+}
