@@ -157,6 +157,7 @@ public final class FaultTest implements Scenario {
             long sent = run.scene.log.millis(one.sinceNanos());
             run.scene.log.event("violation", "what", one.toString(), "since_ms", sent);
         }
+        MemberChecksums.check(cluster, report);
         describeUpgrade(run, report);
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));
