@@ -59,7 +59,15 @@ tests:
       - {series: 'mqtt_overload{job="mqtt-gateway",instance="one",signal="heap"}', values: '1x30'}
       - {series: 'mqtt_peer_events_total{job="mqtt-gateway",instance="one",way="topic"}', values: '0+10x30'}
       - {series: 'mqtt_webhook_lag_ms{job="mqtt-gateway",instance="one"}', values: '0+60000x30'}
-      - {series: 'mqtt_brokers_left_out{job="mqtt-gateway",instance="one"}', values: '1x30'}
+      - {series: 'mqtt_brokers_storing{job="mqtt-gateway",instance="one"}', values: '0x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="away"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="slave_refuses"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="disk_full"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="too_few_replicas"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="refuses"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="slow"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="read_only"}', values: '1x30'}
+      - {series: 'mqtt_broker_problems{job="mqtt-gateway",instance="one",cause="lost_messages"}', values: '1x30'}
       - {series: 'mqtt_store_retries_total{job="mqtt-gateway",instance="one"}', values: '0+1x30'}
       - {series: 'mqtt_store_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="1"}', values: '0x30'}
       - {series: 'mqtt_store_latency_seconds_bucket{job="mqtt-gateway",instance="one",le="2.5"}', values: '0+10x30'}
@@ -90,7 +98,15 @@ tests:
           - {labels: '{alertname="MqttSubscribersBehind"}', value: 1}
           - {labels: '{alertname="MqttGatewaysNotLinked"}', value: 1}
           - {labels: '{alertname="MqttWebhookBehind"}', value: 1}
+          - {labels: '{alertname="MqttNoBrokerStores"}', value: 1}
           - {labels: '{alertname="MqttBrokerAway"}', value: 1}
+          - {labels: '{alertname="MqttSlaveRefusesReads"}', value: 1}
+          - {labels: '{alertname="MqttBrokerDiskFull"}', value: 1}
+          - {labels: '{alertname="MqttBrokerLacksReplicas"}', value: 1}
+          - {labels: '{alertname="MqttBrokerRefuses"}', value: 1}
+          - {labels: '{alertname="MqttBrokerSlow"}', value: 1}
+          - {labels: '{alertname="MqttBrokerReadOnly"}', value: 1}
+          - {labels: '{alertname="MqttBrokerLostMessages"}', value: 1}
           - {labels: '{alertname="MqttStoreRetries"}', value: 1}
           - {labels: '{alertname="MqttStoreSlow"}', value: 1}
           - {labels: '{alertname="MqttStoreAtRisk"}', value: 1}

@@ -128,13 +128,84 @@ groups:
 
   - name: mqtt-rocketmq
     rules:
-      - alert: MqttBrokerAway
-        expr: mqtt_brokers_left_out > 0
+      - alert: MqttNoBrokerStores
+        expr: mqtt_brokers_storing == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: RocketMQ brokers do not answer
-          description: '{{ $labels.instance }} cannot use {{ $value }} brokers. bin/mqttctl status names them.'
+          summary: Clients cannot publish, because no broker stores messages
+          description: '{{ $labels.instance }} has {{ $value }} brokers that store, and is not ready. bin/mqttctl status names the cause.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerAway
+        expr: mqtt_broker_problems{cause=~"away|no_master"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers do not answer, or have no master
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Start them, or check the network.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttSlaveRefusesReads
+        expr: mqtt_broker_problems{cause="slave_refuses"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Messages wait for masters, because their slaves refuse to be read
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Set slaveReadEnable=true on the slaves.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerDiskFull
+        expr: mqtt_broker_problems{cause="disk_full"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers have full disks
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Free or add space.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerLacksReplicas
+        expr: mqtt_broker_problems{cause="too_few_replicas"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers have too few replicas in sync
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Start their slaves.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerRefuses
+        expr: mqtt_broker_problems{cause="refuses"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers refuse all messages
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check their disks.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerSlow
+        expr: mqtt_broker_problems{cause="slow"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers are slow or hang
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Check their processor time, disks and network.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerReadOnly
+        expr: mqtt_broker_problems{cause="read_only"} > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: RocketMQ brokers are read-only
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. After the maintenance, run mqadmin addWritePerm.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerLostMessages
+        expr: mqtt_broker_problems{cause="lost_messages"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers have lost messages in the last hour
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check flushDiskType and the replication.'
           help: docs/operation.md#alerts
 
       - alert: MqttStoreRetries

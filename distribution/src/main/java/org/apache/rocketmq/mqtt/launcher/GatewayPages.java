@@ -4,10 +4,12 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
@@ -16,22 +18,32 @@ import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
 record GatewayPages(
         GatewayState stage, DurableState durable, DataServer dataServer, Peers peers, MetadataQueries queries) {
 
-    /** A gateway is ready if at least one broker delivers to clients. The text names problems of other brokers. */
+    /** Also names the problems of brokers, unless there is a more important reason. */
     Readiness readiness() {
-        if (stage.urls().isEmpty()) {
-            return Readiness.notYet("starting");
-        }
-        Readiness parts = Readiness.of(stage.isDraining(), durable.metadata().isReady(), dataServer.isReady());
-        String problems = dataServer.findings().stream()
-                .filter(finding -> finding.severity() != Severity.ADVICE)
-                .map(Finding::text)
+        Readiness own = ownReadiness();
+        String problems = Stream.concat(
+                        dataServer.problems().stream().map(BrokerProblem::text),
+                        dataServer.findings().stream()
+                                .filter(finding -> finding.severity() != Severity.ADVICE)
+                                .map(Finding::text))
                 .collect(Collectors.joining("; "));
-        if (!parts.ready() || problems.isEmpty()) {
-            return parts;
-        }
-        return dataServer.hasLightQueues()
-                ? new Readiness(true, "ready, but " + problems)
-                : Readiness.notYet("no broker delivers to devices: " + problems);
+        return own.ready() ? brokerReadiness().naming(problems) : own;
+    }
+
+    /** The same without the problems of brokers. */
+    Readiness shortReadiness() {
+        Readiness own = ownReadiness();
+        return own.ready() ? brokerReadiness() : own;
+    }
+
+    private Readiness ownReadiness() {
+        return stage.urls().isEmpty()
+                ? Readiness.notYet("starting")
+                : Readiness.of(stage.isDraining(), durable.metadata().isReady(), true);
+    }
+
+    private Readiness brokerReadiness() {
+        return Readiness.ofBrokers(dataServer.isReady(), dataServer.takesMessages(), dataServer.hasLightQueues());
     }
 
     String status() {
@@ -40,7 +52,7 @@ record GatewayPages(
                 "version " + Version.text(),
                 stage.urls().isEmpty() ? "mqtt not open yet" : "mqtt " + String.join(" ", stage.urls()),
                 stage.guard(),
-                "rocketmq " + (dataServer.isReady() ? "ready" : "not ready"),
+                "rocketmq " + (brokerReadiness().ready() ? "ready" : "not ready"),
                 durable.metadata().status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
         durable.metadata().problems().forEach(text -> lines.add("ERROR " + text));
@@ -53,7 +65,7 @@ record GatewayPages(
     static List<String> brokers(DataServer dataServer) {
         List<String> lines = new ArrayList<>();
         dataServer.brokers().forEach(broker -> lines.add("broker " + broker));
-        dataServer.awayBrokers().forEach(text -> lines.add("ERROR " + text));
+        dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
         dataServer
                 .findings()
                 .forEach(finding ->

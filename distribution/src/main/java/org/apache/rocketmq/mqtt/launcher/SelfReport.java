@@ -2,10 +2,12 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 
@@ -19,7 +21,8 @@ record SelfReport(
         PrometheusMeters meters) {
 
     GatewayReport create() {
-        Readiness now = pages.readiness();
+        Readiness now = pages.shortReadiness();
+        List<BrokerProblem> problems = dataServer.problems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
@@ -36,10 +39,14 @@ record SelfReport(
                 connections,
                 dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish",
                 Stream.of(
-                                dataServer.awayBrokers().stream(),
+                                problems.stream().map(BrokerProblem::text),
                                 dataServer.findings().stream().map(Finding::text),
                                 pages.durable().metadata().problems().stream())
                         .flatMap(texts -> texts)
+                        .toList(),
+                problems.stream()
+                        .map(problem -> new GatewayReport.BrokerProblem(
+                                problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
                 meters.totals());
     }

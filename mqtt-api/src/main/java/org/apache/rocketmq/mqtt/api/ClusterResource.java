@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
@@ -42,7 +43,14 @@ final class ClusterResource {
             String severity,
             String kind,
             String text,
-            @Nullable String gateway) {}
+            @Nullable String gateway,
+            @Nullable String broker,
+            @Nullable String cause) {
+
+        Trouble(String severity, String kind, String text, @Nullable String gateway) {
+            this(severity, kind, text, gateway, null, null);
+        }
+    }
 
     /** @param verdict ok, warning or error */
     record Overview(
@@ -140,8 +148,7 @@ final class ClusterResource {
                 problems.add(new Trouble("error", "outage", gateway.outage(), gateway.name()));
             }
             if (gateway.problems() != null) {
-                gateway.problems()
-                        .forEach(text -> problems.add(new Trouble("warning", "broker", text, gateway.name())));
+                gateway.problems().forEach(text -> problems.add(ofBroker(text, gateway)));
             }
         }
         problems.sort(Comparator.comparing(Trouble::severity)); // "error" is before "warning"
@@ -153,6 +160,15 @@ final class ClusterResource {
                 counts.map(Totals::retained).orElse(null),
                 reports.all,
                 reports.unreached);
+    }
+
+    private static Trouble ofBroker(String text, GatewayReport gateway) {
+        return Stream.ofNullable(gateway.brokerProblems())
+                .flatMap(List::stream)
+                .filter(problem -> problem.text().equals(text))
+                .findFirst()
+                .map(known -> new Trouble("warning", "broker", text, gateway.name(), known.broker(), known.cause()))
+                .orElseGet(() -> new Trouble("warning", "broker", text, gateway.name()));
     }
 
     /** The clients of a gateway that has left the cluster can use the others, so this is only a warning. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param addresses where MQTT clients connect
  * @param outage why clients cannot publish now; null if they can
  * @param problems what an operator should correct
+ * @param brokerProblems those of the problems that have a known cause; null from gateways of older releases
  * @param counters totals since the start, by the name of the metric
  */
 public record GatewayReport(
@@ -28,12 +29,32 @@ public record GatewayReport(
         @Nullable Long connections,
         @Nullable String outage,
         @Nullable List<String> problems,
+        @Nullable List<BrokerProblem> brokerProblems,
         @Nullable Map<String, Double> counters) {
+
+    /** @param cause for programs, which may translate it: see openapi.json */
+    public record BrokerProblem(String broker, String cause, String text) {}
 
     public static final String READY = "ready";
     public static final String NOT_READY = "notReady";
     public static final String DRAINING = "draining";
     private static final String UNREACHED = "unreached";
+
+    /** A report without the causes of its problems. */
+    public GatewayReport(
+            String name,
+            @Nullable String host,
+            String state,
+            @Nullable String reason,
+            @Nullable String version,
+            @Nullable Instant startedAt,
+            @Nullable List<String> addresses,
+            @Nullable Long connections,
+            @Nullable String outage,
+            @Nullable List<String> problems,
+            @Nullable Map<String, Double> counters) {
+        this(name, host, state, reason, version, startedAt, addresses, connections, outage, problems, null, counters);
+    }
 
     public static GatewayReport unreached(String name, String reason) {
         return new GatewayReport(name, null, UNREACHED, reason, null, null, null, null, null, null, null);
@@ -44,6 +65,17 @@ public record GatewayReport(
         int port = peerAddress.lastIndexOf(':');
         String known = port < 0 ? null : peerAddress.substring(0, port);
         return new GatewayReport(
-                name, known, state, reason, version, startedAt, addresses, connections, outage, problems, counters);
+                name,
+                known,
+                state,
+                reason,
+                version,
+                startedAt,
+                addresses,
+                connections,
+                outage,
+                problems,
+                brokerProblems,
+                counters);
     }
 }

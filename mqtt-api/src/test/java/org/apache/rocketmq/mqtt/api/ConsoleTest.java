@@ -230,6 +230,32 @@ final class ConsoleTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"zh-CN, Broker a 的磁盘已满, 请清理或扩容磁盘", "en, Broker a has a full disk, add space"})
+    void namesTheCauseAndTheRemedyOfABrokersProblem(String language, String cause, String remedy) throws Exception {
+        gateway.problems = List.of("full: add space", "of a later release");
+        gateway.brokerProblems = List.of(
+                new GatewayReport.BrokerProblem("a", "disk_full", "full: add space"),
+                new GatewayReport.BrokerProblem("b", "unheard_of", "of a later release"));
+        try {
+            browser.run("localStorage.setItem('mqtt.language', arguments[0])", language);
+            browser.open(url + "?" + language);
+            show("#/overview");
+
+            browser.await("[role=status] strong", cause);
+            assertThat(browser.run("return document.querySelector('main').textContent")
+                            .getAsString())
+                    .containsOnlyOnce(remedy)
+                    .contains("of a later release")
+                    .doesNotContain("unheard_of");
+        } finally {
+            gateway.problems = List.of();
+            gateway.brokerProblems = List.of();
+            browser.run("localStorage.removeItem('mqtt.language')");
+            browser.open(url);
+        }
+    }
+
     @Test
     void showsIdsAsText() throws Exception {
         show("#/clients");

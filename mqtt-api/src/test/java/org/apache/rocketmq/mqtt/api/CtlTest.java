@@ -106,6 +106,7 @@ final class CtlTest {
         try (TestGateway second = new TestGateway(cluster.join("two"), new FakeDirectory(), other)) {
             gateway.problems = List.of("broker=a is slow");
             second.problems = List.of("broker=a is slow");
+            second.brokerProblems = List.of(new GatewayReport.BrokerProblem("a", "slow", "broker=a is slow"));
 
             assertThat(run("status")).isZero();
         }

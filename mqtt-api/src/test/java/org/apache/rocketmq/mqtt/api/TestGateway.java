@@ -58,6 +58,8 @@ final class TestGateway implements AutoCloseable {
 
     volatile List<String> problems = List.of();
 
+    volatile List<GatewayReport.BrokerProblem> brokerProblems = List.of();
+
     final History history = new History(Authorizer.OPEN, System::currentTimeMillis);
     final Traces traces;
     final Api api;
@@ -114,6 +116,7 @@ final class TestGateway implements AutoCloseable {
                         clients.count(),
                         outage,
                         problems,
+                        brokerProblems,
                         Map.of("mqtt_publish_in_total", 7.0)),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,

@@ -42,6 +42,8 @@ import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
@@ -50,6 +52,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
@@ -57,6 +60,7 @@ import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
 import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
+import org.apache.rocketmq.mqtt.ds.send.SendSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the message store, the light queues and the reader of backend messages on one RocketMQ cluster. */
@@ -73,6 +77,7 @@ public final class DataServer implements AutoCloseable {
     private final Cluster cluster;
     private final ParentTopics parents;
     private final TopicDirectory topics;
+    private final BrokerHealth health;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final LmqMessageStore store;
@@ -158,7 +163,13 @@ public final class DataServer implements AutoCloseable {
         RecentBursts bursts = new RecentBursts();
         subscribedQueues =
                 new SubscribedQueues(settings.forReading(), cluster, bursts, this::startReading, scheduler, meters);
+        health = new BrokerHealth(cluster, topics, System::nanoTime, meters);
         cluster.listen(subscribedQueues);
+        cluster.listen(health);
+        SendSettings sending = settings.forSending();
+        cluster.calls()
+                .sends()
+                .tryBrokersIn(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave());
         interestedNodes = new InterestedNodes(routes);
         arrivals = new ArrivalExchange(
                 gateways.nodes(),
@@ -173,7 +184,7 @@ public final class DataServer implements AutoCloseable {
         sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
         noticeQueues = new NoticeQueueReaders(gateways.nodes(), settings.pullHold(), cluster, arrivals, scheduler);
         store = new LmqMessageStore(
-                settings.forSending(),
+                sending,
                 cluster,
                 new LmqMessageStore.Directories(parents, topics, queues, bursts),
                 scheduler,
@@ -204,6 +215,12 @@ public final class DataServer implements AutoCloseable {
                 settings.retryTopic(),
                 settings.notifyRetryTopic(),
                 settings.defaultParentTopic());
+    }
+
+    /** Gateways read this topic only through light queues, so no reader sees a message without one. */
+    private @Nullable QueueAddress trialQueue(Broker broker) {
+        TopicQueues queues = topics.known(settings.notifyRetryTopic());
+        return queues == null ? null : queues.usedAt(broker, 0);
     }
 
     /** A method, since the store is created after the classes that call it. */
@@ -323,7 +340,7 @@ public final class DataServer implements AutoCloseable {
 
     /** Whether a broker answers and accepts messages. The name server lists a broker for some time after its end. */
     public boolean takesMessages() {
-        return !cluster.masters().isEmpty();
+        return health.storing() > 0;
     }
 
     public boolean hasLightQueues() {
@@ -346,12 +363,17 @@ public final class DataServer implements AutoCloseable {
                 .toList();
     }
 
+    /** For the launcher: what is wrong with each broker now. Its settings are in {@link #findings}. */
+    public List<BrokerProblem> problems() {
+        return health.problems();
+    }
+
     /** Sentences for each broker that is not used. */
     public List<String> awayBrokers() {
         return cluster.expected().stream()
                 .filter(Broker::needsAttention)
-                .map(broker -> "broker " + broker + " does not answer, or refuses messages: see the log. If it was"
-                        + " removed for good: mqttctl brokers forget " + broker.name())
+                .flatMap(broker -> broker.problems().stream())
+                .map(BrokerProblem::text)
                 .sorted()
                 .toList();
     }

@@ -24,6 +24,28 @@ public record Readiness(boolean ready, String reason) {
         if (!metadata) {
             return notYet("the metadata does not answer");
         }
-        return rocketMq ? READY : notYet("no name server answers, or it knows no broker");
+        return ofBrokers(rocketMq, true, true);
+    }
+
+    /**
+     * One broker that works is enough.
+     *
+     * @param areKnown whether a name server answers and knows a broker
+     * @param store whether a broker stores messages
+     * @param deliver whether a broker has light queues
+     */
+    public static Readiness ofBrokers(boolean areKnown, boolean store, boolean deliver) {
+        if (!areKnown) {
+            return notYet("no name server answers, or it knows no broker");
+        }
+        if (!store) {
+            return notYet("no broker stores messages");
+        }
+        return deliver ? READY : notYet("no broker delivers to devices");
+    }
+
+    /** @param problems added to the reason; empty if there are none */
+    public Readiness naming(String problems) {
+        return problems.isEmpty() ? this : new Readiness(ready, reason + (ready ? ", but " : ": ") + problems);
     }
 }

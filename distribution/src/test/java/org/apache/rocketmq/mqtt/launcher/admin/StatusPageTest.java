@@ -69,6 +69,11 @@ final class StatusPageTest {
         assertThat(Readiness.of(true, false, false).reason())
                 .as("there may be no other gateway")
                 .isEqualTo("draining: it disconnects its clients and refuses new ones");
+        assertThat(Readiness.ofBrokers(true, false, true).naming("broker a has a full disk"))
+                .isEqualTo(Readiness.notYet("no broker stores messages: broker a has a full disk"));
+        assertThat(Readiness.ofBrokers(true, true, true).naming("broker a is read-only"))
+                .isEqualTo(new Readiness(true, "ready, but broker a is read-only"));
+        assertThat(Readiness.ofBrokers(true, true, true).naming("")).isEqualTo(Readiness.READY);
         assertThat(Readiness.of(false, false, true).reason()).isEqualTo("the metadata does not answer");
         assertThat(Readiness.of(false, true, false).reason())
                 .isEqualTo("no name server answers, or it knows no broker");

@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Shortens the overview for people, so that it tells each problem once. */
@@ -16,7 +17,7 @@ final class Summary {
         JsonObject summary = overview.deepCopy();
         summary.remove("unreached");
         summary.getAsJsonArray("gateways")
-                .forEach(each -> each.getAsJsonObject().remove("reason"));
+                .forEach(each -> List.of("reason", "brokerProblems").forEach(each.getAsJsonObject()::remove));
         summary.add("problems", merged(summary.getAsJsonArray("problems")));
         return summary;
     }
@@ -26,7 +27,7 @@ final class Summary {
         Map<String, JsonObject> byText = new LinkedHashMap<>();
         for (JsonElement each : problems) {
             JsonObject problem = each.getAsJsonObject();
-            problem.remove("kind");
+            List.of("kind", "broker", "cause").forEach(problem::remove); // the text has them
             JsonObject first = byText.putIfAbsent(problem.get("text").getAsString(), problem);
             if (first != null && first.has("gateway") && problem.has("gateway")) {
                 first.addProperty(

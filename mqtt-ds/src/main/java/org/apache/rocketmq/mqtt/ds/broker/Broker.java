@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,9 +28,6 @@ public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final long REMOVED_AFTER_NANOS = 600_000_000_000L;
 
-    /** How long a broker's suggestion to read from a slave is followed. */
-    private static final long SUGGESTION_NANOS = 10_000_000_000L;
-
     /** A broker answers this many searches in much less time than their time-out. */
     private static final int MAX_OFFSET_SEARCHES = 256;
 
@@ -37,6 +35,10 @@ public final class Broker {
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
     final LogDoubts doubts = new LogDoubts();
     volatile LogEndRequest logEndRequest = LogEndRequest.RUNTIME_INFO;
+    final Symptoms symptoms = new Symptoms();
+    final ReplicaChoice replicas = new ReplicaChoice();
+    volatile long generationWithoutLoss; // the latest one that this node started only as a precaution
+    volatile boolean mayUseDLedger = true; // until its configuration is known
 
     private final String name;
     private final long lastRunMark;
@@ -49,9 +51,6 @@ public final class Broker {
     private volatile boolean isForgotten;
     private volatile @Nullable BrokerProgress progress;
     private volatile @Nullable LogEnd logEnd;
-    private volatile Suggestion suggestion = new Suggestion(MixAll.MASTER_ID, 0);
-
-    private record Suggestion(long serverId, long atNanos) {}
 
     /** What the broker answered to the latest request. */
     private record LogEnd(long askedAtNanos, long mark) {}
@@ -105,7 +104,13 @@ public final class Broker {
 
     /** Whether the master is down and expected back. After ten minutes it counts as removed from the cluster. */
     public boolean isMissing() {
-        return !hasMaster() && nanosSinceListed() < REMOVED_AFTER_NANOS;
+        return !hasMaster() && !isForgotten && nanosSinceListed() < REMOVED_AFTER_NANOS;
+    }
+
+    /** The master was missing before this gateway started. */
+    void missingFor(long nanos) {
+        servers.update(
+                now -> new BrokerServers(now.master(), now.hasMaster(), now.slaves(), System.nanoTime() - nanos));
     }
 
     /** Whether the name server lists a slave. */
@@ -133,24 +138,25 @@ public final class Broker {
         return new Replica(MixAll.MASTER_ID, address());
     }
 
-    /** The master, or a slave while the master is down. */
+    /** The master, or a slave while the master is down. A master that only refuses to store can be read. */
     Replica reachable() {
-        Replica slave = takesMessages() ? null : anySlave();
+        Replica slave = answers() ? null : anySlave();
         return slave == null ? master() : slave;
     }
 
-    /** The slave that the broker suggested recently for old messages, or else {@link #reachable}. */
-    Replica suggested() {
-        Suggestion last = suggestion;
-        Replica slave = last.serverId() != MixAll.MASTER_ID && System.nanoTime() - last.atNanos() < SUGGESTION_NANOS
-                ? servers.get().slave(last.serverId())
-                : null;
-        return slave == null ? reachable() : slave;
+    /** Like {@link #reachable}, but avoids slaves that refuse pulls if there is another server. */
+    Replica forPulls() {
+        if (answers()) {
+            return master();
+        }
+        Replica willing = replicas.willing(slaves());
+        return willing != null ? willing : hasMaster() ? master() : reachable();
     }
 
-    /** The broker suggested to read old messages from a slave, or from the master (0). */
-    void suggests(long serverId) {
-        suggestion = new Suggestion(serverId, System.nanoTime());
+    /** The slave that the broker suggested recently for old messages, or else {@link #forPulls}. */
+    Replica suggested() {
+        Replica slave = replicas.suggested(servers.get());
+        return slave == null ? forPulls() : slave;
     }
 
     /** Whether no messages are sent to the broker for now if there is another one: see {@link UnavailableBrokers}. */
@@ -180,6 +186,16 @@ public final class Broker {
     /** Whether messages can be sent to the broker, as far as is known. */
     public boolean takesMessages() {
         return hasMaster() && !isLeftOut();
+    }
+
+    /** Whether the master answers, as far as is known. It may refuse to store messages. */
+    public boolean answers() {
+        return hasMaster() && !outage.get().isSilent();
+    }
+
+    /** What the name server and the broker's own answers show to be wrong. */
+    public List<BrokerProblem> problems() {
+        return BrokerDiagnosis.of(this, System.nanoTime());
     }
 
     public BrokerCapabilities capabilities() {
@@ -335,6 +351,11 @@ public final class Broker {
     /** Number of the log generation. After a change, offsets in the consume queues have to be found again. */
     public long logGeneration() {
         return commitLog.get().generation();
+    }
+
+    /** Whether the present log generation began because known messages were gone. */
+    public boolean beganGenerationWithLoss() {
+        return logGeneration() != generationWithoutLoss;
     }
 
     /** Whether this node does not know the generation of a log position yet: see {@link CommitLogTracker#adopt}. */

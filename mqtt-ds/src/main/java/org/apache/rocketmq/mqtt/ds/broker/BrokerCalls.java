@@ -76,17 +76,22 @@ public final class BrokerCalls {
             QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
         Broker broker = queue.broker();
         // New messages are on the master first.
-        Replica server = holdMillis > 0 ? broker.reachable() : broker.suggested();
+        Replica server = holdMillis > 0 ? broker.forPulls() : broker.suggested();
+        boolean isSuggested = !server.isMaster() && !server.equals(broker.forPulls());
         CompletionStage<PullResponse> answer = pullFrom(server, queue, filter, offset, max, holdMillis);
-        if (server.isMaster() || server.equals(broker.reachable())) {
+        if (server.isMaster()) {
             return answer;
         }
         return answer.handle((pulled, fault) -> {
                     if (fault == null && pulled.outcome() == PullResponse.Outcome.FOUND) {
-                        return CompletableFuture.completedStage(pulled);
+                        return answer;
                     }
-                    broker.suggests(MixAll.MASTER_ID); // the slave does not have the messages yet
-                    return pullFrom(broker.reachable(), queue, filter, offset, max, holdMillis);
+                    if (isSuggested) {
+                        broker.replicas.suggest(MixAll.MASTER_ID); // the slave does not have the messages yet
+                    }
+                    Replica other = broker.forPulls();
+                    boolean triesOther = (isSuggested || broker.replicas.refuses(server)) && !other.equals(server);
+                    return triesOther ? pullFrom(other, queue, filter, offset, max, holdMillis) : answer;
                 })
                 .thenCompose(found -> found);
     }
@@ -116,17 +121,20 @@ public final class BrokerCalls {
             case ResponseCode.PULL_NOT_FOUND -> PullResponse.Outcome.NOTHING_NEW;
             case ResponseCode.PULL_RETRY_IMMEDIATELY -> PullResponse.Outcome.NOTHING_MATCHED;
             case ResponseCode.PULL_OFFSET_MOVED -> PullResponse.Outcome.OFFSET_MOVED;
-            default -> throw pullRefusal(queue, response);
+            default -> throw pullRefusal(queue, server, response);
         };
         PullMessageResponseHeader header = header(response, PullMessageResponseHeader.class);
         if (server.isMaster()) {
             Long suggested = header.getSuggestWhichBrokerId();
             if (suggested != null && suggested != MixAll.MASTER_ID) {
-                queue.broker().suggests(suggested);
+                queue.broker().replicas.suggest(suggested);
             }
-        } else if (offset > header.getMaxOffset()) {
-            throw new GatewayException(
-                    Category.RETRY, queue + " ends at " + header.getMaxOffset() + " at slave " + server.id());
+        } else {
+            queue.broker().replicas.served(server);
+            if (offset > header.getMaxOffset()) {
+                throw new GatewayException(
+                        Category.RETRY, queue + " ends at " + header.getMaxOffset() + " at slave " + server.id());
+            }
         }
         List<MessageExt> messages =
                 outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
@@ -140,7 +148,11 @@ public final class BrokerCalls {
         return messages;
     }
 
-    private static GatewayException pullRefusal(QueueAddress queue, RemotingCommand response) {
+    private static GatewayException pullRefusal(QueueAddress queue, Replica server, RemotingCommand response) {
+        // The answer of a slave of RocketMQ 5 with the default, slaveReadEnable=false.
+        if (!server.isMaster() && String.valueOf(response.getRemark()).startsWith("[REJECTREQUEST]")) {
+            queue.broker().replicas.refused(server);
+        }
         if (String.valueOf(response.getRemark()).contains("does not support consumer to filter message by SQL92")) {
             queue.broker().capabilities.update(BrokerCapabilities::withoutPropertyFilter);
         }

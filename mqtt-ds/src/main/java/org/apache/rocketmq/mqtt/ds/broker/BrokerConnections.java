@@ -39,7 +39,7 @@ final class BrokerConnections {
         this.slaveReads = meters.counter("mqtt_slave_reads");
     }
 
-    /** Calls the master. Leaves the broker out if there is no connection. */
+    /** Calls the master. Leaves the broker out if there is no connection, or it answers nothing for some seconds. */
     CompletionStage<RemotingCommand> callMaster(
             AsyncRemotingClient client, Broker broker, int code, @Nullable CommandCustomHeader header) {
         return callMaster(client, broker, code, header, AsyncRemotingClient.TIMEOUT_MILLIS);
@@ -52,8 +52,17 @@ final class BrokerConnections {
             @Nullable CommandCustomHeader header,
             long timeoutMillis) {
         return client.call(broker.address(), code, header, null, timeoutMillis).whenComplete((response, fault) -> {
-            if (fault != null && AsyncRemotingClient.isDisconnected(fault)) {
+            Streak timeouts = broker.symptoms.timeouts();
+            if (fault == null) {
+                timeouts.end();
+            } else if (AsyncRemotingClient.isDisconnected(fault)) {
                 unavailable.failed(broker, fault);
+            } else if (timeoutMillis <= AsyncRemotingClient.TIMEOUT_MILLIS) { // healthy brokers can lose a held pull
+                long now = System.nanoTime();
+                timeouts.add(now);
+                if (timeouts.isLong(now)) {
+                    unavailable.failed(broker, fault);
+                }
             }
         });
     }

@@ -80,7 +80,7 @@ final class BrokerTable {
     /** The masters that were listed within a registration interval, but not now: the name server may have restarted. */
     List<Broker> recentlyListed(Map<String, Map<Long, String>> servers) {
         return brokers.values().stream()
-                .filter(broker -> broker.takesMessages() && broker.nanosSinceListed() < REGISTRATION_NANOS)
+                .filter(broker -> broker.answers() && broker.nanosSinceListed() < REGISTRATION_NANOS)
                 .filter(broker -> !servers.getOrDefault(broker.name(), Map.of()).containsKey(MixAll.MASTER_ID))
                 .toList();
     }

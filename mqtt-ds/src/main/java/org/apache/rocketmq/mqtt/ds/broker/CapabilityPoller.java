@@ -61,6 +61,7 @@ final class CapabilityPoller {
         return calls.ask(master, last.version()).handle((facts, fault) -> {
             if (fault == null) {
                 BrokerCapabilities now = BrokerCapabilities.of(facts);
+                broker.mayUseDLedger = !facts.hasConfiguration() || facts.isOn("enableDLegerCommitLog");
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());

@@ -42,10 +42,11 @@ public final class Cluster implements AutoCloseable {
     private final CommitLogTracker commitLogs;
     private final CommitLogStateStore store;
     private final BrokerTable brokers;
+    private final MissingBrokers missing;
     private final ClusterChoice choice;
     private final TopicRoutes routes;
     private final CreatedTopics createdTopics;
-    private volatile BrokerListener listener = new BrokerListener() {};
+    private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
@@ -63,6 +64,7 @@ public final class Cluster implements AutoCloseable {
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters));
         store = new CommitLogStateStore(bookmarks);
         brokers = new BrokerTable(store);
+        missing = new MissingBrokers(bookmarks, brokers);
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls.admin());
         createdTopics = new CreatedTopics(bookmarks);
@@ -114,8 +116,10 @@ public final class Cluster implements AutoCloseable {
         return store.load().thenCompose(loaded -> {
             brokers.restore();
             CompletableFuture<Void> connected = new CompletableFuture<>();
-            connect(connected, refreshMillis);
-            return connected;
+            return missing.load().thenCompose(known -> {
+                connect(connected, refreshMillis);
+                return connected;
+            });
         });
     }
 
@@ -156,7 +160,8 @@ public final class Cluster implements AutoCloseable {
                 .thenCompose(members -> answering(brokers.recentlyListed(members.servers()))
                         .thenCompose(answering -> {
                             List<Broker> returned = brokers.list(members.servers(), answering);
-                            calls.capabilities.repeat(masters());
+                            missing.save();
+                            calls.capabilities.repeat(answering());
                             return commitLogs
                                     .adopt(brokers.all())
                                     .thenCompose(adopted -> commitLogs.poll())
@@ -195,6 +200,11 @@ public final class Cluster implements AutoCloseable {
     /** The brokers that messages can be sent to: see {@link Broker#takesMessages}. */
     public Collection<Broker> masters() {
         return brokers.all().stream().filter(Broker::takesMessages).toList();
+    }
+
+    /** The brokers that answer, including those that cannot store: see {@link Broker#answers}. */
+    public Collection<Broker> answering() {
+        return brokers.all().stream().filter(Broker::answers).toList();
     }
 
     /** The brokers that do not answer or refuse messages, without those that were removed for good. */
@@ -252,9 +262,9 @@ public final class Cluster implements AutoCloseable {
         return MixAll.getReplyTopic(choice.name());
     }
 
-    /** Sets the listener. There is only one. */
+    /** Adds a listener. */
     public void listen(BrokerListener newListener) {
-        listener = newListener;
+        listener.add(newListener);
     }
 
     /** Whether a broker delivers messages to devices, even if it is down now; true if no broker is known. */

@@ -167,6 +167,7 @@ final class CommitLogCheck {
     private void logGeneration(CommitLogState next) {
         long start = next.starts().get(0);
         if (reachesMark(start)) {
+            broker.generationWithoutLoss = next.generation();
             LOG.info(
                     "broker={} changed while no gateway ran: log generation {} starts at {}",
                     broker,

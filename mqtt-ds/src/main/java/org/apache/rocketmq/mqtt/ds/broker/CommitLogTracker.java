@@ -112,7 +112,7 @@ public final class CommitLogTracker {
             if (broker.hasMaster() && isAsked.test(broker)) {
                 PacedProbe probe = probeOf(broker);
                 CompletionStage<Void> answer = probe.send(false);
-                if (broker.takesMessages() && !probe.isLate()) {
+                if (broker.answers() && !probe.isLate()) {
                     answers.add(answer);
                 }
             }

@@ -5,12 +5,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -23,13 +27,40 @@ public final class SendCalls {
     private static final long UNKNOWN_POSITION = -1;
     private static final int QUEUES_OF_NEW_TOPIC = 4;
 
+    private static final Payload TRIAL_BODY = Payload.of(new byte[] {0});
+
     private final BrokerConnections connections;
+    private final SendMonitor monitor;
 
     /** @param properties include UNIQ_KEY */
     public record Content(Map<String, String> properties, Payload body) {}
 
     SendCalls(BrokerConnections connections) {
         this.connections = connections;
+        this.monitor = new SendMonitor(connections.unavailable);
+    }
+
+    /**
+     * From now on, a broker that could not store gets messages again only when it has stored one byte for a trial.
+     *
+     * @param queues a queue of a broker that no client or service reads; null if it has none
+     * @param needsSlave whether a message counts as stored only if a slave has confirmed it
+     */
+    public void tryBrokersIn(Function<Broker, @Nullable QueueAddress> queues, long timeoutMillis, boolean needsSlave) {
+        if (needsSlave) {
+            monitor.requireSlave();
+        }
+        connections.unavailable.tryWith(broker -> trial(queues.apply(broker), timeoutMillis));
+    }
+
+    private CompletionStage<Boolean> trial(@Nullable QueueAddress queue, long timeoutMillis) {
+        if (queue == null) {
+            return CompletableFuture.completedStage(true);
+        }
+        Map<String, String> properties = Map.of(
+                MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID(), MessageProperties.GATEWAY, "1");
+        return send(queue, new Content(properties, TRIAL_BODY), timeoutMillis)
+                .thenApply(response -> monitor.failureOf(response.result(), response.detail()) == null);
     }
 
     /** Stores a message. Fails with category RETRY if the broker does not answer. */
@@ -61,28 +92,26 @@ public final class SendCalls {
 
     private CompletionStage<RemotingCommand> call(
             Broker broker, int code, CommandCustomHeader header, byte[] body, long timeoutMillis) {
+        long sentNanos = System.nanoTime();
         CompletionStage<RemotingCommand> answer = connections
                 .send(broker, code, header, body, timeoutMillis)
-                .whenComplete((response, fault) -> updateAvailability(broker, response, fault));
+                .whenComplete((response, fault) -> {
+                    if (fault == null) {
+                        SendResult result = resultOf(broker, response);
+                        monitor.answered(broker, result, response.getRemark(), sentNanos, System.nanoTime());
+                    } else {
+                        connections.unavailable.failed(broker, fault);
+                    }
+                });
         return connections.checkLog(broker, answer);
     }
 
-    private void updateAvailability(Broker broker, @Nullable RemotingCommand response, @Nullable Throwable fault) {
-        if (fault != null) {
-            connections.unavailable.failed(broker, fault);
-        } else if (response != null && resultOf(response) == SendResult.CLOSED) {
-            connections.unavailable.refused(broker, String.valueOf(response.getRemark()));
-        } else if (response != null && resultOf(response).stored() == IsStored.YES) {
-            connections.unavailable.stored(broker);
-        }
-    }
-
-    private static SendResult resultOf(RemotingCommand response) {
-        return SendResult.of(response.getCode(), response.getRemark());
+    private static SendResult resultOf(Broker broker, RemotingCommand response) {
+        return SendResult.of(response.getCode(), response.getRemark(), broker.mayUseDLedger);
     }
 
     private static List<SendResponse> responses(Broker broker, RemotingCommand response, int count) {
-        SendResult result = resultOf(response);
+        SendResult result = resultOf(broker, response);
         if (result.stored() != IsStored.YES) {
             String detail = "code " + response.getCode() + ", " + response.getRemark();
             boolean isForGood = result.stored() == IsStored.NO && result.again() == Again.NO;

@@ -20,7 +20,7 @@ public enum SendResult {
 
     /** Rejected by flow control before the broker read the message. */
     BUSY(IsStored.NO, Again.YES),
-    /** The broker stores no messages for now: its disk is full, it is stopping, or writing is disabled. */
+    /** The broker stores no messages for now: its disk is full, it lacks replicas, is stopping, or is read-only. */
     CLOSED(IsStored.NO, Again.YES),
     /** The broker does not have the topic, or it has fewer queues: the known route is outdated. */
     ROUTE_IS_OLD(IsStored.NO, Again.YES),
@@ -57,6 +57,10 @@ public enum SendResult {
         CHANGED
     }
 
+    static final String TOO_FEW_REPLICAS = "in-sync replicas not enough";
+    static final String PAGE_CACHE_BUSY = "[PC_SYNCHRONIZED]";
+    static final String NOT_WRITABLE = "the broker[";
+
     private final IsStored stored;
     private final Again again;
 
@@ -73,6 +77,12 @@ public enum SendResult {
         return again;
     }
 
+    /** With DLedger, a broker writes a message first, and misses its replicas afterwards. Others refuse it at once. */
+    static SendResult of(int code, @Nullable String remark, boolean mayUseDLedger) {
+        SendResult result = of(code, remark);
+        return result == FAILED && !mayUseDLedger && TOO_FEW_REPLICAS.equals(remark) ? CLOSED : result;
+    }
+
     /** @param remark text of the response: brokers use the same code in several cases */
     static SendResult of(int code, @Nullable String remark) {
         String text = remark == null ? "" : remark;
@@ -83,10 +93,10 @@ public enum SendResult {
             case ResponseCode.FLUSH_SLAVE_TIMEOUT -> STORED_SLAVE_LATE;
             case ResponseCode.SYSTEM_ERROR -> ofSystemError(text);
             // With DLedger this remark also means that the followers did not confirm a written message in time.
-            case ResponseCode.SYSTEM_BUSY -> text.startsWith("[PC_SYNCHRONIZED]") ? FAILED : BUSY;
+            case ResponseCode.SYSTEM_BUSY -> text.startsWith(PAGE_CACHE_BUSY) ? FAILED : BUSY;
             case ResponseCode.FLOW_CONTROL -> BUSY;
             case ResponseCode.SERVICE_NOT_AVAILABLE, ResponseCode.GO_AWAY -> CLOSED;
-            case ResponseCode.NO_PERMISSION -> text.startsWith("the broker[") ? CLOSED : NOT_PERMITTED;
+            case ResponseCode.NO_PERMISSION -> text.startsWith(NOT_WRITABLE) ? CLOSED : NOT_PERMITTED;
             case ResponseCode.TOPIC_NOT_EXIST -> ROUTE_IS_OLD;
             case ResponseCode.INVALID_PARAMETER -> isUnknownQueue(text) ? ROUTE_IS_OLD : REFUSED;
             case ResponseCode.MESSAGE_ILLEGAL -> text.contains("message key is missing") ? KEY_IS_MISSING : ILLEGAL;
@@ -99,6 +109,9 @@ public enum SendResult {
     private static SendResult ofSystemError(String remark) {
         if (AccessDenial.isIn(remark)) {
             return NOT_PERMITTED;
+        }
+        if (remark.startsWith("create mapped file failed") || remark.startsWith("broker unable to service")) {
+            return CLOSED;
         }
         if (remark.contains("message body size exceeded")) { // a batch in RocketMQ 5
             return ILLEGAL;

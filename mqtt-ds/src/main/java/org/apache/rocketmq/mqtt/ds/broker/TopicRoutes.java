@@ -111,7 +111,7 @@ public final class TopicRoutes {
         List<Broker> holders = route.getQueueDatas().stream()
                 .filter(data -> !choice.isForeign(data.getBrokerName()))
                 .map(data -> brokers.find(data.getBrokerName()))
-                .filter(broker -> broker != null && broker.takesMessages())
+                .filter(broker -> broker != null && broker.answers())
                 .toList();
         Optional<Broker> asked =
                 holders.stream().filter(broker -> majorVersion(broker) >= 5).findFirst();

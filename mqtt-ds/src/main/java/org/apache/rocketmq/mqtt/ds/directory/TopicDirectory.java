@@ -90,6 +90,20 @@ public final class TopicDirectory {
         return cluster.routes().takesBatches(storedIn(topic));
     }
 
+    /** Whether an operator has taken the write permission from a broker. The gateway's own topics show that. */
+    public boolean isReadOnly(Broker broker) {
+        List<TopicQueues> there = ownTopics.stream()
+                .map(this::known)
+                .filter(queues -> queues != null && queues.usedAt(broker, 0) != null)
+                .toList();
+        return !there.isEmpty() && there.stream().allMatch(queues -> queues.queueAt(broker, 0) == null);
+    }
+
+    /** The brokers that store new messages, and so get new topics. */
+    public List<Broker> writableBrokers() {
+        return cluster.masters().stream().filter(broker -> !isReadOnly(broker)).toList();
+    }
+
     private String storedIn(String topic) {
         return missing.contains(topic) ? defaultTopic : topic;
     }
@@ -209,7 +223,7 @@ public final class TopicDirectory {
         if (!isAsCreated(queues)) {
             return;
         }
-        for (Broker broker : cluster.masters()) {
+        for (Broker broker : writableBrokers()) {
             if (!writable.containsKey(broker)) {
                 cluster.calls()
                         .admin()
@@ -250,7 +264,7 @@ public final class TopicDirectory {
      * broker and then change to their own, and lose their order.
      */
     private CompletionStage<TopicQueues> awaitAllBrokers(String topic, TopicQueues found, int lookups) {
-        if (lookups == 0 || !isAsCreated(found) || found.counts().keySet().containsAll(cluster.masters())) {
+        if (lookups == 0 || !isAsCreated(found) || found.counts().keySet().containsAll(writableBrokers())) {
             return CompletableFuture.completedStage(found);
         }
         Executor later = CompletableFuture.delayedExecutor(LOOKUP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -259,11 +273,16 @@ public final class TopicDirectory {
                 .thenCompose(again -> awaitAllBrokers(topic, again.orElse(found), lookups - 1));
     }
 
-    /** Whether the queues are as gateways create them. */
+    /** Whether the queues are as gateways create them, except that a whole broker may be read-only. */
     private boolean isAsCreated(TopicQueues queues) {
+        Map<Broker, Integer> readable = new TopicQueues(queues.readable(), queues.readable()).counts();
+        Map<Broker, Integer> writable = queues.counts();
+        readable.keySet().stream()
+                .filter(this::isReadOnly)
+                .forEach(broker -> writable.putIfAbsent(broker, queuesOfNewTopic));
         return autoCreate
-                && queues.readable().equals(queues.writable())
-                && queues.counts().values().stream().allMatch(count -> count == queuesOfNewTopic);
+                && readable.equals(writable)
+                && writable.values().stream().allMatch(count -> count == queuesOfNewTopic);
     }
 
     /** Producers of another cluster on the same name server would otherwise send to brokers of this cluster, too. */
@@ -282,7 +301,7 @@ public final class TopicDirectory {
     /** A restarted name server lacks topics for a while, and creating an existing topic would change its queues. */
     private CompletionStage<Boolean> existsOnBroker(String topic) {
         CompletionStage<Boolean> onAny = CompletableFuture.completedStage(false);
-        for (Broker broker : cluster.masters()) {
+        for (Broker broker : cluster.answering()) {
             CompletionStage<Boolean> exists = cluster.calls()
                     .admin()
                     .hasTopic(broker, topic)
@@ -302,7 +321,7 @@ public final class TopicDirectory {
                     "topic " + topic
                             + ": missing in RocketMQ (expected: made by an administrator, since autoCreateTopics is false)");
         }
-        if (cluster.masters().isEmpty()) {
+        if (writableBrokers().isEmpty()) {
             throw noBroker(topic);
         }
         if (ownTopics.contains(topic)) {
@@ -344,7 +363,7 @@ public final class TopicDirectory {
     private CompletionStage<TopicQueues> createOnAllBrokers(String topic) {
         List<Broker> succeeded = new CopyOnWriteArrayList<>();
         List<Throwable> faults = new CopyOnWriteArrayList<>();
-        List<CompletionStage<Boolean>> requests = cluster.masters().stream()
+        List<CompletionStage<Boolean>> requests = writableBrokers().stream()
                 .map(broker -> create(topic, broker)
                         .handle((done, fault) -> fault == null ? succeeded.add(broker) : faults.add(fault)))
                 .toList();

@@ -44,7 +44,7 @@ final class EventHistory implements StoredClientEvents {
         if (topic.isEmpty()) {
             return CompletableFuture.completedStage(List.of());
         }
-        List<CompletableFuture<List<MessageExt>>> answers = cluster.masters().stream()
+        List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
                 .map(broker -> cluster.calls()
                         .keys()
                         .findLatest(broker, topic, ClientKey.of(client), beforeMillis)

@@ -41,7 +41,8 @@ final class DuplicateCheck {
     /** Running checks above which no check starts before its message is the next to send. */
     private static final int MOST_EARLY = 256;
 
-    private static final long PAUSE_MILLIS = 5;
+    private static final long FIRST_PAUSE_MILLIS = 5;
+    private static final long LONGEST_PAUSE_MILLIS = 100;
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
     private final BrokerCalls calls;
@@ -49,6 +50,7 @@ final class DuplicateCheck {
     private final ConfirmedEnds confirmedEnds;
     private final Scheduler scheduler;
     private final KeyScanner scanner;
+    private final KeysBeforeStart beforeStart;
     private final AtomicInteger running = new AtomicInteger();
     private final Meters.Counter checks;
     private final Meters.Counter found;
@@ -65,6 +67,7 @@ final class DuplicateCheck {
         this.confirmedEnds = new ConfirmedEnds(calls.admin());
         this.scheduler = scheduler;
         this.scanner = new KeyScanner(calls::pullFromMaster);
+        this.beforeStart = new KeysBeforeStart(calls::pullFromMaster, scanner);
         this.checks = meters.counter("mqtt_store_searches");
         this.found = meters.counter("mqtt_store_searches_found");
     }
@@ -82,7 +85,7 @@ final class DuplicateCheck {
         long start = System.nanoTime();
         List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
         brokers.forEach((broker, known) -> {
-            QueueAddress queue = known.orElseGet(() -> queues.queueAt(broker, hash));
+            QueueAddress queue = known.orElseGet(() -> queues.usedAt(broker, hash));
             results.add(findAt(broker, topic, queue, key));
         });
         return anyOf(results).whenComplete((stored, fault) -> {
@@ -111,6 +114,11 @@ final class DuplicateCheck {
 
     private CompletionStage<Optional<Stored>> findAt(
             Broker broker, String topic, @Nullable QueueAddress queue, String key) {
+        if (!broker.hasMaster() && !broker.isMissing()) { // removed, but a route or a slave is left
+            return calls.keys()
+                    .findAtSlave(broker, topic, key)
+                    .thenApply(position -> position.map(at -> new Stored(broker, at)));
+        }
         CompletionStage<Optional<Long>> atMaster = broker.hasMaster()
                 ? findAtMaster(broker, topic, queue, key)
                 : CompletableFuture.failedStage(new GatewayException(
@@ -143,7 +151,7 @@ final class DuplicateCheck {
             Broker broker, String topic, @Nullable QueueAddress queue, String key) {
         long since = System.nanoTime();
         // Without the pause, the broker's answer could not tell earlier sends from new ones.
-        return afterPause(() -> awaitIndexed(broker, since, -1))
+        return afterPause(since, () -> awaitIndexed(broker, since, -1))
                 .thenCompose(progress -> calls.keys()
                         .find(broker, topic, key)
                         .thenCompose(position -> position.isPresent()
@@ -194,13 +202,17 @@ final class DuplicateCheck {
             if (System.nanoTime() - since > TIMEOUT_NANOS) {
                 throw new GatewayException(Category.RETRY, broker + " is busy: it has not indexed all stored messages");
             }
-            return afterPause(() -> awaitIndexed(broker, since, stored));
+            return afterPause(since, () -> awaitIndexed(broker, since, stored));
         });
     }
 
-    private <T> CompletionStage<T> afterPause(Supplier<CompletionStage<T>> request) {
+    /** The pause is as long as the wait so far, so that a busy broker gets fewer requests. */
+    private <T> CompletionStage<T> afterPause(long since, Supplier<CompletionStage<T>> request) {
+        long waitedMillis = (System.nanoTime() - since) / 1_000_000;
         CompletableFuture<Supplier<CompletionStage<T>>> pause = new CompletableFuture<>();
-        scheduler.after(PAUSE_MILLIS, () -> pause.complete(request));
+        scheduler.after(
+                Math.max(FIRST_PAUSE_MILLIS, Math.min(waitedMillis, LONGEST_PAUSE_MILLIS)),
+                () -> pause.complete(request));
         return pause.thenCompose(Supplier::get);
     }
 
@@ -231,11 +243,18 @@ final class DuplicateCheck {
 
     /** Scans what the index lacks: everything, or the messages from before the broker's start. */
     private CompletionStage<Optional<Long>> scan(QueueAddress queue, String key, KeyIndexState index) {
+        if (!index.kept()) {
+            return calls.maxOffset(queue)
+                    .thenCompose(end -> scanner.find(queue, key, Math.max(0, end - MOST_SCANNED), end));
+        }
+        return beforeStart.find(queue, key, index.bootMillis(), () -> offsetAtStart(queue, index.bootMillis()));
+    }
+
+    private CompletionStage<Long> offsetAtStart(QueueAddress queue, long bootMillis) {
         return calls.maxOffset(queue)
-                .thenCompose(end -> !index.kept() || end == 0
+                .thenCompose(end -> end == 0
                         ? CompletableFuture.completedStage(end)
-                        : calls.offsetByTime(queue, index.bootMillis())
-                                .thenApply(boot -> Math.min(end, boot + 1))) // some versions return the offset before
-                .thenCompose(to -> scanner.find(queue, key, Math.max(0, to - MOST_SCANNED), to));
+                        : calls.offsetByTime(queue, bootMillis)
+                                .thenApply(boot -> Math.min(end, boot + 1))); // some versions return the offset before
     }
 }

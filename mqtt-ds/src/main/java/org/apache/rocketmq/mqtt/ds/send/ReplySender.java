@@ -61,7 +61,7 @@ final class ReplySender {
                         MessageConst.PROPERTY_MESSAGE_REPLY_TO_CLIENT, address.producer(),
                         MessageConst.PROPERTY_CORRELATION_ID, address.request()));
         Deque<Broker> brokers = new ArrayDeque<>();
-        for (Broker broker : cluster.masters()) {
+        for (Broker broker : cluster.answering()) {
             if (broker.name().equals(address.broker())) {
                 brokers.addFirst(broker);
             } else {

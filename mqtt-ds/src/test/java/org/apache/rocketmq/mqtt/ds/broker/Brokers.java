@@ -42,7 +42,7 @@ public final class Brokers {
     }
 
     public static void leaveOut(Broker broker) {
-        broker.outage.update(outage -> outage.begin(false));
+        broker.outage.update(outage -> outage.after(Failure.NO_CONNECTION));
     }
 
     static void useAgain(Broker broker) {

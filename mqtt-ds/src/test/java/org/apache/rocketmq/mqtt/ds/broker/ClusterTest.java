@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +19,8 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -117,6 +121,52 @@ final class ClusterTest {
         done(cluster.refresh());
         Brokers.leaveOut(broker);
         assertThat(cluster.away()).as("it came back, and fails again").containsExactly(broker);
+    }
+
+    @Test
+    void doesNotWaitAgainAfterARestartForABrokerThatLeftLongAgo() throws Exception {
+        Map<String, String> both = Map.of("broker-a", known.address(), "broker-b", learned.address());
+        names.lists(both);
+        done(cluster.start(60_000));
+        Broker gone = Objects.requireNonNull(cluster.broker("broker-b"));
+        await().atMost(20, SECONDS).until(gone::hasFirstMark);
+        gone.missingFor(Duration.ofHours(1).toNanos());
+        names.lists(Map.of("broker-a", known.address()));
+        done(cluster.refresh());
+
+        try (Cluster restarted =
+                new Cluster(List.of(names.address()), TestSettings.OPEN, metadata, scheduler, new CountingMeters())) {
+            done(restarted.start(60_000));
+            assertThat(restarted.expected()).hasSize(2);
+            assertThat(restarted.possible()).extracting(Broker::name).containsExactly("broker-a");
+
+            names.lists(both);
+            done(restarted.refresh());
+            assertThat(done(metadata.load("broker/broker-b/missing"))).isEmpty();
+        }
+    }
+
+    @Test
+    void readsFromAMasterThatCannotStoreOrWhoseSlaveRefuses() throws Exception {
+        names.lists("broker-a", Map.of(0L, known.address(), 1L, learned.address()));
+        known.hasEmptyQueues();
+        learned.answers(
+                RequestCode.PULL_MESSAGE,
+                request -> ScriptedServer.code(
+                        ResponseCode.SYSTEM_BUSY, "[REJECTREQUEST]system busy, start flow control"));
+        done(cluster.start(60_000));
+        Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
+        QueueAddress queue = new QueueAddress(broker, TOPIC, 0);
+
+        broker.outage.update(outage -> outage.after(Failure.NO_SLAVE));
+        done(cluster.calls().pull(queue, PullFilter.ALL, 0, 1, 0));
+        assertThat(learned.asked()).doesNotContain(RequestCode.PULL_MESSAGE);
+
+        Brokers.leaveOut(broker);
+        done(cluster.calls().pull(queue, PullFilter.ALL, 0, 1, 0));
+        done(cluster.calls().pull(queue, PullFilter.ALL, 0, 1, 0));
+        assertThat(learned.asked()).containsOnlyOnce(RequestCode.PULL_MESSAGE);
+        assertThat(broker.problems()).extracting(BrokerProblem::cause).containsExactly(Cause.AWAY, Cause.SLAVE_REFUSES);
     }
 
     @Test

@@ -167,6 +167,15 @@ public final class ScriptedServer implements AutoCloseable {
         return answers(RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> withBody(routeOf(masters.get())));
     }
 
+    /** The same after {@code mqadmin wipeWritePerm} for one broker. */
+    public ScriptedServer routes(Map<String, String> masters, String readOnly) {
+        TopicRouteData route = routeOf(masters);
+        route.getQueueDatas().stream()
+                .filter(queues -> queues.getBrokerName().equals(readOnly))
+                .forEach(queues -> queues.setPerm(PermName.PERM_READ));
+        return answers(RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> withBody(route));
+    }
+
     private static TopicRouteData routeOf(Map<String, String> masters) {
         TopicRouteData route = new TopicRouteData();
         route.setBrokerDatas(brokers("cluster", masters));
@@ -239,6 +248,31 @@ public final class ScriptedServer implements AutoCloseable {
             header.setQueueOffset(0L);
             return stored;
         });
+    }
+
+    /** As a broker: all its queues are empty. */
+    public ScriptedServer hasEmptyQueues() {
+        answers(RequestCode.QUERY_MESSAGE, request -> code(ResponseCode.QUERY_NOT_FOUND, "none"));
+        answers(RequestCode.GET_MAX_OFFSET, request -> withFields(ResponseCode.SUCCESS, Map.of("offset", "0")));
+        return answers(
+                RequestCode.PULL_MESSAGE,
+                request -> withFields(
+                        ResponseCode.PULL_NOT_FOUND,
+                        Map.of(
+                                "suggestWhichBrokerId",
+                                "0",
+                                "nextBeginOffset",
+                                "0",
+                                "minOffset",
+                                "0",
+                                "maxOffset",
+                                "0")));
+    }
+
+    private static RemotingCommand withFields(int responseCode, Map<String, String> fields) {
+        RemotingCommand response = code(responseCode, "");
+        fields.forEach(response::addExtField);
+        return response;
     }
 
     public static RemotingCommand code(int responseCode, String remark) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,7 +60,8 @@ final class SendResultTest {
             29   | request queueId[3] is illegal, TopicConfig [topicName=a           | ROUTE_IS_OLD         | NO      | YES
             1    | request queueId[3] is illegal, TopicConfig [topicName=a           | ROUTE_IS_OLD         | NO      | YES
             29   | The specified topic contains illegal characters                   | REFUSED              | UNKNOWN | NO
-            1    | create mapped file failed, server is busy or broken.              | FAILED               | UNKNOWN | YES
+            1    | create mapped file failed, server is busy or broken.              | CLOSED               | NO      | YES
+            1    | broker unable to service, until 2026-01-01                        | CLOSED               | NO      | YES
             1    | in-sync replicas not enough                                       | FAILED               | UNKNOWN | YES
             1    | UNKNOWN_ERROR                                                     | FAILED               | UNKNOWN | YES
             1    |                                                                   | FAILED               | UNKNOWN | YES
@@ -74,6 +76,30 @@ final class SendResultTest {
         assertThat(SendResult.of(code, remark)).isEqualTo(result);
         assertThat(result.stored()).isEqualTo(stored);
         assertThat(result.again()).isEqualTo(again);
+    }
+
+    @Test
+    void onlyDLedgerMayHaveStoredAMessageWithoutEnoughReplicas() {
+        assertThat(SendResult.of(1, "in-sync replicas not enough", false)).isEqualTo(SendResult.CLOSED);
+        assertThat(SendResult.of(1, "in-sync replicas not enough", true)).isEqualTo(SendResult.FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            14 | the broker's disk is full [CL:  0.94 CQ:  0.94 INDEX:  0.94], messages are put to the slave | DISK_FULL
+            14 | the broker's disk is full [CL:  0,10 CQ:  1,00 INDEX:  0,10], messages are put to the slave | DISK_FULL
+            14 | the broker's disk is full [CL:  0.49 CQ:  0.49 INDEX: -1.00], messages are put to the slave | REFUSES
+            1  | in-sync replicas not enough                                   | TOO_FEW_REPLICAS
+            1  | create mapped file failed, server is busy or broken.          | REFUSES
+            16 | the broker[127.0.0.1] sending message is forbidden            | READ_ONLY
+            2  | [TIMEOUT_CLEAN_QUEUE]broker busy, start flow control          | SLOW
+            2  | [PC_SYNCHRONIZED]broker busy, start flow control for a while  | SLOW
+            """)
+    void namesTheCauseOfARefusal(int code, String remark, Cause cause) {
+        assertThat(Failure.of(SendResult.of(code, remark), remark))
+                .isNotNull()
+                .extracting(Failure::cause)
+                .isEqualTo(cause);
     }
 
     @Test

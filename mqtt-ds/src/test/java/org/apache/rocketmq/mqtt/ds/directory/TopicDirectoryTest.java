@@ -114,6 +114,41 @@ final class TopicDirectoryTest {
     }
 
     @Test
+    void createsNoTopicOnABrokerThatIsReadOnly() throws Exception {
+        names.routes(Map.of("broker-a", a.address(), "broker-b", b.address()), "broker-a");
+        done(topics.resolve("default"));
+        names.answers(
+                RequestCode.GET_ROUTEINFO_BY_TOPIC,
+                request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"));
+        createsTopics(a);
+        createsTopics(b);
+
+        done(topics.resolve(TOPIC));
+
+        assertThat(brokers()).containsExactly("broker-b");
+    }
+
+    @Test
+    void createsTopicsOnTheBrokerThatReplacesOneThatIsReadOnly() throws Exception {
+        names.routes(Map.of("broker-a", a.address()), "broker-a");
+        createsTopics(b);
+        done(topics.resolve("default"));
+        cluster.createdTopics().add("default");
+
+        topics.refresh();
+
+        await().atMost(20, SECONDS).until(() -> b.asked().contains(RequestCode.UPDATE_AND_CREATE_TOPIC));
+        assertThat(a.asked()).doesNotContain(RequestCode.UPDATE_AND_CREATE_TOPIC);
+    }
+
+    private static void createsTopics(ScriptedServer broker) {
+        broker.answers(
+                        RequestCode.GET_TOPIC_STATS_INFO,
+                        request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"))
+                .answers(RequestCode.UPDATE_AND_CREATE_TOPIC, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
+    }
+
+    @Test
     void usesTheBrokersOnWhichATopicCouldBeCreated() throws Exception {
         names.answers(
                 RequestCode.GET_ROUTEINFO_BY_TOPIC,

@@ -21,6 +21,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -97,6 +98,29 @@ final class DuplicateCheckTest {
         assertThat(check(broker)).isEmpty();
     }
 
+    @Test
+    void searchesABrokerThatIsReadOnly() throws Exception {
+        Broker broker = brokerWithoutMessages();
+        server.hasEmptyQueues()
+                .answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
+                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, ""));
+
+        assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
+                .isEmpty();
+        assertThat(server.asked()).contains(RequestCode.GET_MAX_OFFSET);
+    }
+
+    @Test
+    void waitsForABrokerThatIsAwayUntilItIsRemoved() throws Exception {
+        Broker broker = brokerWithoutMessages();
+        Brokers.remove(broker);
+        assertThatThrownBy(() -> check(broker)).hasMessageContaining("is away and may have message");
+
+        cluster.forget("broker-a");
+        assertThat(check(broker)).isEmpty();
+        assertThat(cluster.possible()).isEmpty();
+    }
+
     private Broker brokerWithoutMessages() throws Exception {
         server.endsAt(100);
         return start();
@@ -114,10 +138,14 @@ final class DuplicateCheckTest {
     }
 
     private Optional<Outgoing.Stored> check(Broker broker) throws Exception {
+        return check(broker, List.of());
+    }
+
+    private Optional<Outgoing.Stored> check(Broker broker, List<QueueAddress> readable) throws Exception {
         DuplicateCheck duplicates =
                 new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refresh, recording, meters);
         return done(duplicates.find(
-                new TopicQueues(List.of(), List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key"));
+                new TopicQueues(readable, List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key"));
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {

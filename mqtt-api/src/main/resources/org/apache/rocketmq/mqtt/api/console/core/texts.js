@@ -18,6 +18,9 @@ export async function loadTexts(name) {
 
 export const currentLanguage = () => language;
 
+/** @param {string} key */
+export const hasText = (key) => key in catalog;
+
 /**
  * A text with its `{values}`. Where a text has two forms, as in `{n} client|{n} clients`, `n` chooses one.
  *

@@ -4,7 +4,7 @@ import { call } from '../core/api.js';
 import { attention } from '../core/contract.js';
 import { number } from '../core/format.js';
 import { link } from '../core/route.js';
-import { t, word } from '../core/texts.js';
+import { currentLanguage, hasText, t, word } from '../core/texts.js';
 import { gatewayTable } from '../parts/gateways.js';
 import { loadTop, needsAttention, topLists, topTable } from '../parts/top-lists.js';
 import { verdict } from '../parts/verdict.js';
@@ -59,11 +59,22 @@ function withoutKnown(page, { unreached }) {
 function findings({ verdict: judgement, problems }, tops) {
   if (judgement === 'ok' && tops.some(({ page }) => page.items?.length > 0)) return [{ severity: 'warning', text: t('overview.clients') }];
   if (problems.length === 0) return [{ severity: judgement, text: t(`overview.${judgement}`) }];
-  return [...grouped(problems, ({ kind }) => kind).values()].map((same) => ({
+  return [...grouped(problems, title)].map(([text, same]) => ({
     severity: same[0].severity,
-    text: word('trouble', same[0].kind),
-    advice: [...grouped(same, ({ text }) => text)].map(([text, reports]) => detail(text, reports)),
+    text,
+    advice: [remedy(same[0]), ...[...grouped(same, (each) => each.text)].map(([said, reports]) => detail(said, reports))],
   }));
+}
+
+/** A newer gateway may report a cause that has no text yet. */
+function title({ kind, broker, cause }) {
+  return hasText(`cause.${cause}`) ? t(`cause.${cause}`, { broker }) : word('trouble', kind);
+}
+
+/** In English, the detail has the remedy already. */
+function remedy({ broker, cause }) {
+  if (currentLanguage() === 'en' || !hasText(`remedy.${cause}`)) return nothing;
+  return html`<span class="detail">${t(`remedy.${cause}`, { broker })}</span>`;
 }
 
 /** All gateways report the same problem of a broker, so it is shown once. The text is that of their logs. */

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+
+/** Names the problems of a broker from its present state. */
+final class BrokerDiagnosis {
+
+    private BrokerDiagnosis() {}
+
+    static List<BrokerProblem> of(Broker broker, long nowNanos) {
+        List<BrokerProblem> problems = new ArrayList<>(0);
+        Failure failure = broker.outage.get().failure();
+        if (!broker.hasMaster()) {
+            problems.add(problem(broker, broker.isListed() ? Cause.NO_MASTER : Cause.AWAY, ""));
+        } else if (failure != null) {
+            problems.add(problem(broker, failure.cause(), failure.detail()));
+        } else if (broker.symptoms.unreplicated().isLong(nowNanos)) {
+            problems.add(problem(broker, Cause.TOO_FEW_REPLICAS, "only the master has the new messages"));
+        } else if (broker.symptoms.lateSends().isLong(nowNanos)) {
+            problems.add(problem(broker, Cause.SLOW, "it needs more than a second for each message"));
+        }
+        List<Replica> slaves = broker.slaves();
+        if (!broker.answers() && !slaves.isEmpty() && broker.replicas.willing(slaves) == null) {
+            problems.add(problem(broker, Cause.SLAVE_REFUSES, ""));
+        }
+        return problems;
+    }
+
+    private static BrokerProblem problem(Broker broker, Cause cause, String detail) {
+        return new BrokerProblem(broker.name(), broker.address(), cause, detail);
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.jspecify.annotations.Nullable;
+
+/** Decides from the responses to sends whether a broker is left out. Thread-safe. */
+final class SendMonitor {
+
+    private static final long LATE_NANOS = 1_000_000_000L;
+
+    private final UnavailableBrokers unavailable;
+    private volatile boolean needsSlave;
+
+    SendMonitor(UnavailableBrokers unavailable) {
+        this.unavailable = unavailable;
+    }
+
+    /** From now on, a broker whose slaves confirm no messages counts as one that cannot store. */
+    void requireSlave() {
+        needsSlave = true;
+    }
+
+    /** Why a response speaks against its broker; null if it does not. */
+    @Nullable
+    Failure failureOf(SendResult result, @Nullable String remark) {
+        return needsSlave && lacksSlave(result) ? Failure.NO_SLAVE : Failure.of(result, remark);
+    }
+
+    void answered(Broker broker, SendResult result, @Nullable String remark, long sentNanos, long nowNanos) {
+        Symptoms symptoms = broker.symptoms;
+        symptoms.timeouts().end();
+        Failure failure = failureOf(result, remark);
+        if (failure != null) {
+            symptoms.refusals().add(nowNanos);
+            boolean isCertain = result == SendResult.CLOSED || failure.equals(Failure.NO_SLAVE) || broker.isLeftOut();
+            if (isCertain || symptoms.refusals().isLong(nowNanos)) {
+                unavailable.leaveOut(broker, failure, remark == null ? result.name() : remark);
+            }
+        } else if (result.stored() == IsStored.YES) {
+            symptoms.refusals().end();
+            symptoms.unreplicated().addOrEnd(lacksSlave(result), nowNanos);
+            symptoms.lateSends().addOrEnd(nowNanos - sentNanos > LATE_NANOS && !lacksSlave(result), nowNanos);
+            unavailable.stored(broker);
+        }
+    }
+
+    private static boolean lacksSlave(SendResult result) {
+        return result == SendResult.STORED_WITHOUT_SLAVE || result == SendResult.STORED_SLAVE_LATE;
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.internal;
+
+import java.util.Locale;
+
+/**
+ * A situation of a broker that an operator should know of.
+ *
+ * @param address of the master; empty if this gateway has never seen it
+ * @param detail the broker's own words, in one line; empty if the cause says all
+ */
+public record BrokerProblem(String broker, String address, Cause cause, String detail) {
+
+    /** The console has texts for each cause, and an alert selects it by its {@link #tag}. */
+    public enum Cause {
+        AWAY(
+                "does not answer",
+                "Messages that only it has wait, and so do those that it may have stored."
+                        + " Start it, or check the network. If it was removed for good: mqttctl brokers forget %s"),
+        NO_MASTER("has no master", "Its slaves are read. Start the master, or check the controller"),
+        SLAVE_REFUSES(
+                "has a slave that refuses to be read",
+                "Its messages wait for the master. Set slaveReadEnable=true on the slave"),
+        DISK_FULL("has a full disk", "Free or add space until less than 85 % is used, or lower its fileReservedTime"),
+        TOO_FEW_REPLICAS("has too few replicas in sync", "Start its slaves, or check their disks and network"),
+        REFUSES("refuses messages", "See its log, and check its disk"),
+        SLOW("is slow or hangs", "Check its processor time, disk and network, or add a broker"),
+        READ_ONLY(
+                "is read-only",
+                "Its messages are still delivered. To store there again: mqadmin addWritePerm -b %s, and"
+                        + " brokerPermission=6"),
+        LOST_MESSAGES(
+                "has lost messages in the last hour",
+                "Devices cannot get them. See its log. To prevent it: flushDiskType=SYNC_FLUSH, and slaves that"
+                        + " confirm each message");
+
+        private final String state;
+        private final String remedy;
+
+        Cause(String state, String remedy) {
+            this.state = state;
+            this.remedy = remedy;
+        }
+
+        /** The name in metrics and in the REST API. */
+        public String tag() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** One line with the cause and the remedy; the same on all gateways that see the problem. */
+    public String text() {
+        return "broker " + broker + (address.isEmpty() ? "" : "@" + address) + " " + cause.state
+                + (detail.isEmpty() ? "" : " (" + detail + ")") + ". " + cause.remedy.replace("%s", broker);
+    }
+
+    /** Whether an operator must act. A broker is read-only because an operator has made it so. */
+    public boolean isError() {
+        return cause != Cause.READ_ONLY;
+    }
+}

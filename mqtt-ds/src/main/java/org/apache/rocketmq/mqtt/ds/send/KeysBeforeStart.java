@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+
+/**
+ * Finds keys among the last messages that a queue got before its broker started, which the broker's index lacks after a
+ * crash. These messages never change, so they are read once, and a hash of each key is kept. Any thread.
+ */
+final class KeysBeforeStart {
+
+    /** With 80 KB for each queue, at most 20 MB. Beyond it, the queue that was not searched for longest is dropped. */
+    static final int MOST_QUEUES = 256;
+
+    private static final int MAX_MESSAGES_PER_PULL = 32;
+
+    private final KeyScanner.Source source;
+    private final KeyScanner scanner;
+
+    /** In the order of their last use. Guarded by itself. */
+    private final Map<QueueAddress, Reading> readings = new LinkedHashMap<>(16, 0.75f, true);
+
+    private record Reading(long bootMillis, long logGeneration, CompletableFuture<Hashes> hashes) {
+
+        boolean serves(Reading wanted) {
+            return bootMillis == wanted.bootMillis
+                    && logGeneration == wanted.logGeneration
+                    && !hashes.isCompletedExceptionally();
+        }
+    }
+
+    /** The hashes of the keys in a range of a queue, by offset. Not changed after the reading. */
+    private static final class Hashes {
+        private final long from;
+        private final int[] values;
+
+        Hashes(long to) {
+            this.from = Math.max(0, to - DuplicateCheck.MOST_SCANNED);
+            this.values = new int[(int) (to - from)];
+        }
+
+        long to() {
+            return from + values.length;
+        }
+
+        void add(MessageExt message) {
+            long offset = message.getQueueOffset();
+            if (offset >= from && offset < to()) {
+                values[(int) (offset - from)] = Objects.hashCode(MessageCodec.uniqueKey(message));
+            }
+        }
+
+        /** The first offset from {@code start} on that may have the key; {@link #to} if there is none. */
+        long next(String key, long start) {
+            int hash = key.hashCode();
+            int index = (int) (start - from);
+            while (index < values.length && values[index] != hash) {
+                index++;
+            }
+            return from + index;
+        }
+    }
+
+    KeysBeforeStart(KeyScanner.Source source, KeyScanner scanner) {
+        this.source = source;
+        this.scanner = scanner;
+    }
+
+    /**
+     * The log position of the message with the key, if it is one of them.
+     *
+     * @param end asks the broker for the offset after these messages
+     */
+    CompletionStage<Optional<Long>> find(
+            QueueAddress queue, String key, long bootMillis, Supplier<CompletionStage<Long>> end) {
+        return hashesOf(queue, bootMillis, end).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
+    }
+
+    /** Reads each message with the same hash, since other keys can have it, too. */
+    private CompletionStage<Optional<Long>> find(QueueAddress queue, String key, Hashes hashes, long start) {
+        long offset = hashes.next(key, start);
+        if (offset == hashes.to()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return scanner.find(queue, key, offset, offset + 1)
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedStage(found)
+                        : find(queue, key, hashes, offset + 1));
+    }
+
+    private CompletionStage<Hashes> hashesOf(QueueAddress queue, long bootMillis, Supplier<CompletionStage<Long>> end) {
+        Reading fresh = new Reading(bootMillis, queue.broker().logGeneration(), new CompletableFuture<>());
+        synchronized (readings) {
+            Reading known = readings.get(queue);
+            if (known != null && known.serves(fresh)) {
+                return known.hashes();
+            }
+            readings.put(queue, fresh);
+            if (readings.size() > MOST_QUEUES) {
+                readings.remove(readings.keySet().iterator().next());
+            }
+        }
+        CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)
+                .thenCompose(Supplier::get)
+                .thenApply(Hashes::new)
+                .thenCompose(hashes -> read(queue, hashes, hashes.from))
+                .whenComplete((hashes, fault) -> {
+                    if (fault == null) {
+                        fresh.hashes().complete(hashes);
+                    } else {
+                        fresh.hashes().completeExceptionally(fault);
+                    }
+                });
+        return fresh.hashes();
+    }
+
+    private CompletionStage<Hashes> read(QueueAddress queue, Hashes hashes, long offset) {
+        if (offset >= hashes.to()) {
+            return CompletableFuture.completedStage(hashes);
+        }
+        return source.pull(queue, PullFilter.ALL, offset, MAX_MESSAGES_PER_PULL).thenCompose(response -> {
+            response.messages().forEach(hashes::add);
+            if (response.outcome() == PullResponse.Outcome.NOTHING_NEW) {
+                return CompletableFuture.completedStage(hashes);
+            }
+            if (response.next() <= offset) {
+                throw new GatewayException(Category.RETRY, "the broker does not return " + queue + " at " + offset);
+            }
+            return read(queue, hashes, response.next());
+        });
+    }
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.junit.jupiter.api.Test;
+
+final class KeysBeforeStartTest {
+
+    private final Broker broker = Brokers.knownTo(1_000_000);
+    private final QueueAddress queue = new QueueAddress(broker, "t", 0);
+    private final List<String> stored =
+            new ArrayList<>(IntStream.range(0, 100).mapToObj(i -> "k" + i).toList());
+    private final List<Long> pulls = new ArrayList<>();
+    private final KeysBeforeStart keys = new KeysBeforeStart(this::pull, new KeyScanner(this::pull));
+    private boolean fails;
+
+    @Test
+    void readsTheMessagesOnceForEachStartOfTheBroker() {
+        assertThat(find(queue, "new", 1)).isCompletedWithValue(Optional.empty());
+        assertThat(find(queue, "another", 1)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).containsExactly(0L, 32L, 64L, 96L);
+
+        stored.add("new");
+        assertThat(find(queue, "new", 2)).isCompletedWithValue(Optional.of(100L));
+    }
+
+    @Test
+    void findsAKeyBehindAnotherOneWithTheSameHash() {
+        stored.set(3, "Aa");
+        assertThat(find(queue, "BB", 1)).isCompletedWithValue(Optional.empty());
+        stored.set(90, "BB");
+        assertThat(find(queue, "BB", 2)).isCompletedWithValue(Optional.of(90L));
+    }
+
+    @Test
+    void readsOnlyTheLastMessages() {
+        IntStream.range(0, DuplicateCheck.MOST_SCANNED - 1).forEach(i -> stored.add("later" + i));
+        assertThat(find(queue, "k99", 1)).isCompletedWithValue(Optional.of(99L));
+        assertThat(pulls).first().isEqualTo(99L);
+    }
+
+    @Test
+    void readsAgainAfterAFailureAndAfterALoss() {
+        fails = true;
+        assertThat(find(queue, "k7", 1)).isCompletedExceptionally();
+        fails = false;
+        assertThat(find(queue, "k7", 1)).isCompletedWithValue(Optional.of(7L));
+
+        stored.set(8, "other");
+        Brokers.endsAt(broker, 900_000);
+        assertThat(find(queue, "other", 1)).isCompletedWithValue(Optional.of(8L));
+    }
+
+    @Test
+    void dropsTheQueueThatWasNotSearchedForLongest() {
+        for (int id = 0; id <= KeysBeforeStart.MOST_QUEUES; id++) {
+            assertThat(find(new QueueAddress(broker, "t", id), "new", 1)).isCompleted();
+        }
+        pulls.clear();
+        assertThat(find(new QueueAddress(broker, "t", 1), "new", 1)).isCompleted();
+        assertThat(pulls).isEmpty();
+        assertThat(find(queue, "new", 1)).isCompleted();
+        assertThat(pulls).isNotEmpty();
+    }
+
+    private CompletableFuture<Optional<Long>> find(QueueAddress in, String key, long bootMillis) {
+        return keys.find(in, key, bootMillis, () -> CompletableFuture.completedStage((long) stored.size()))
+                .toCompletableFuture();
+    }
+
+    /** Like a broker without a filter for properties. The offsets in queue and log are equal. */
+    private CompletionStage<PullResponse> pull(QueueAddress from, PullFilter filter, long offset, int max) {
+        if (fails) {
+            return CompletableFuture.failedStage(new IllegalStateException("no answer"));
+        }
+        pulls.add(offset);
+        int end = Math.min(stored.size(), (int) offset + max);
+        List<MessageExt> messages =
+                IntStream.range((int) offset, end).mapToObj(this::message).toList();
+        return CompletableFuture.completedStage(
+                new PullResponse(PullResponse.Outcome.FOUND, messages, end, 0, stored.size()));
+    }
+
+    private MessageExt message(int offset) {
+        MessageExt message = new MessageExt();
+        message.putUserProperty("any", "x");
+        message.getProperties().put(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, stored.get(offset));
+        message.setQueueOffset(offset);
+        message.setCommitLogOffset(offset);
+        return message;
+    }
+}
