@@ -15,6 +15,22 @@
     <rocketmq.version>5.5.0</rocketmq.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- gRPC names these two with ranges, for which Maven would ask each repository in each build. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>1.53.0</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>1.53.0</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <build>
     <pluginManagement>
       <plugins>

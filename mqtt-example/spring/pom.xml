@@ -24,6 +24,17 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- gRPC names these two with ranges, for which Maven would ask each repository in each build. -->
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-api</artifactId>
+        <version>1.53.0</version>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-core</artifactId>
+        <version>1.53.0</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
