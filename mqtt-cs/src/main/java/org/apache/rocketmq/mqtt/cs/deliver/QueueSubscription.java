@@ -141,6 +141,10 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
+        if (granted != subscription.qos()) {
+            // Messages that were skipped at QoS 0 did not move the stored position, and would come with the new QoS.
+            deliveries.forEach(QueueDelivery::onMoved);
+        }
         granted = subscription.qos();
         options =
                 subscription.options().equals(SubscriptionOptions.NONE) ? NO_OPTIONS : List.of(subscription.options());

@@ -87,6 +87,19 @@ final class PersistentSessionTest {
     }
 
     @Test
+    void aHigherQosDoesNotBringBackMessagesThatWereSkippedAtQos0() {
+        TestClient first = fresh();
+        first.subscribe("a", 0);
+        first.send(disconnect());
+        gateway.store("a", "skipped", 1);
+        TestClient second = again();
+        second.subscribe("a", 1);
+        second.send(disconnect());
+        gateway.store("a", "new", 1);
+        assertThat(connectAs("c").received()).containsExactly(PRESENT, "PUBLISH q1 id=1 a new");
+    }
+
+    @Test
     void deliversMessagesStoredWhileTheClientWasAway_MQTT_3_1_2_5() {
         TestClient client = fresh();
         client.subscribe("a/+", 1);
