@@ -154,11 +154,12 @@ public final class PublishStore {
      * Retains a message of QoS 0 or 1 before its turn to be stored. The earlier messages of its publisher must have begun
      * to be retained.
      *
+     * @param hasJustLeft asked, on any thread, if the client's next connection was faster than a message of QoS 0
      * @return the argument for {@link #storeRetained}; null if this message is never retained
      */
     @Nullable
-    public CompletionStage<Message> retainAhead(Message message, Origin origin) {
-        return hasFalseFigures(message) || !isRetained(message) ? null : retain(message, origin);
+    public CompletionStage<Message> retainAhead(Message message, Origin origin, BooleanSupplier hasJustLeft) {
+        return !isRetained(message) || hasFalseFigures(message) ? null : retain(message, origin, hasJustLeft);
     }
 
     /** Stores a message for which {@link #retainAhead} was called. */
@@ -189,16 +190,22 @@ public final class PublishStore {
     private CompletionStage<Void> retainAndAppend(
             Message message, Origin origin, @Nullable Attempt once, @Nullable PublishHistory history) {
         if (once == null || once.begin()) {
-            return appendInOrder(message, retain(message, origin), origin, once, history);
+            return appendInOrder(message, retain(message, origin, () -> false), origin, once, history);
         }
         return CompletableFuture.failedStage(
                 new GatewayException(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended"));
     }
 
     /** Returns the message to store, with its revision. */
-    private CompletionStage<Message> retain(Message message, Origin origin) {
+    private CompletionStage<Message> retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
+        long nowMillis = System.currentTimeMillis();
         return invoke(() -> retained.put(message, origin))
                 .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
+                .exceptionallyCompose(fault -> message.qos() == Qos.AT_MOST_ONCE
+                                && GatewayException.of(fault).category() == Category.REFUSED
+                                && hasJustLeft.getAsBoolean()
+                        ? retainByTime(message, nowMillis)
+                        : CompletableFuture.failedStage(fault))
                 .exceptionallyCompose(fault -> {
                     Message unretained = unretained(message, origin, fault);
                     if (unretained == null) {
@@ -208,6 +215,14 @@ public final class PublishStore {
                     LOG.debug("client={} topic={} not retained", message.publisher(), message.topic(), fault);
                     return CompletableFuture.completedStage(unretained);
                 });
+    }
+
+    /**
+     * The claim has ended, but the client will not send the message again. Like one of a service, it replaces only an
+     * older message, and so none of the client's next connection.
+     */
+    private CompletionStage<Message> retainByTime(Message message, long atMillis) {
+        return invoke(() -> retained.put(message, new Origin.Backend(atMillis))).thenApply(none -> message);
     }
 
     /** Returns what to store although it could not be retained; null if nothing. */

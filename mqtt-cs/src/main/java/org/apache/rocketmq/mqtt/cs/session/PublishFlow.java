@@ -79,6 +79,9 @@ final class PublishFlow {
     /** Waiting messages that are being retained: see {@link #retainAhead}. Null while there was none. */
     private @Nullable IdentityHashMap<Publish, CompletionStage<Message>> retainedAhead;
 
+    /** When the client's input ended, on the clock of the {@link PauseDetector}; null before. Any thread reads it. */
+    private volatile @Nullable Long leftAt;
+
     /** Messages that the store has not finished. */
     private int storing;
     /** Null until the client publishes. */
@@ -176,9 +179,11 @@ final class PublishFlow {
      * The client has left, and these messages still wait for earlier packets. The metadata refuses to retain them after
      * the client's next claim, so that happens now. They are stored when it is their turn.
      *
-     * <p>A message that may close the connection, or that has QoS 2, keeps its turn, and so do the later ones.
+     * <p>A message that may close the connection, or that has QoS 2, keeps its turn, and so do the later ones. If that
+     * comes too late, the client sends them again, or {@link #hasJustLeft} applies.
      */
     void retainAhead(List<Publish> waiting) {
+        leftAt = pauses.now();
         if (awaitsAnyPubRec() || waiting.stream().noneMatch(Publish::retain)) {
             return;
         }
@@ -189,18 +194,33 @@ final class PublishFlow {
                     || !permissions.wouldPublish(person, publish.topic(), publish.qos(), publish.retain())) {
                 return;
             }
-            CompletionStage<Message> retained = store.retainAhead(publish.message(person.client()), origin);
+            CompletionStage<Message> retained =
+                    store.retainAhead(publish.message(person.client()), origin, this::hasJustLeft);
             if (retained != null) {
                 retainedAhead.put(publish, retained);
             }
         }
     }
 
+    /**
+     * Whether the client's next connection still waits for the end of this one, so that it has published nothing. After a
+     * pause of this process, the packets may be much older than they seem.
+     */
+    private boolean hasJustLeft() {
+        Long at = leftAt;
+        long patience = settings.takeoverTimeout().toNanos();
+        return at != null && pauses.now() - at < patience && !pauses.pausedSince(at - patience);
+    }
+
     private CompletionStage<Void> store(Publish publish, Message message) {
-        CompletionStage<Message> retained = retainedAhead == null ? null : retainedAhead.remove(publish);
-        return inOrder(() -> retained == null
-                ? store.store(message, origin, null, history)
-                : store.storeRetained(message, retained, origin, history));
+        CompletionStage<Message> ahead = retainedAhead == null ? null : retainedAhead.remove(publish);
+        return inOrder(() -> {
+            CompletionStage<Message> retained =
+                    ahead != null || !message.retain() ? ahead : store.retainAhead(message, origin, this::hasJustLeft);
+            return retained == null
+                    ? store.store(message, origin, null, history)
+                    : store.storeRetained(message, retained, origin, history);
+        });
     }
 
     private CompletionStage<Void> inOrder(Supplier<CompletionStage<Void>> storing) {

@@ -414,6 +414,44 @@ final class PacketOrderTest {
         assertThat(gateway.count("mqtt_discard", "reason", "retain_failed")).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"subscribe qos2", "qos2", "own"})
+    void aRetainedMessageOfQos0ThatKeepsItsTurnIsKeptIfTheClientReturnsAtOnce(String before) {
+        leaveAndReturn(before);
+
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a kept");
+        assertThat(stored()).containsOnlyOnce("kept");
+        assertThat(gateway.count("mqtt_discard", "reason", "retain_failed")).isZero();
+    }
+
+    @Test
+    void aRetainedMessageOfTheNextConnectionStays() {
+        fakes.puts.shut();
+        TestClient back = leaveAndReturn("subscribe qos2");
+        back.send(retain("a", "newer"));
+        open(fakes.puts);
+
+        client.send(subscribe(1, "a", 0));
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]", "PUBLISH q0 retain a newer");
+    }
+
+    private TestClient leaveAndReturn(String before) {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        fakes.writes.shut();
+        if (!before.equals("qos2")) {
+            device.send(subscribe(1, before.equals("own") ? "a" : "b", 1));
+        }
+        if (before.endsWith("qos2")) {
+            device.send(publish("c", "once", 2, 2));
+        }
+        device.send(retain("a", "old"), retain("a", "kept"), disconnect());
+        TestClient back = gateway.open();
+        back.send(device(PERSISTENT));
+        open(fakes.writes);
+        return back;
+    }
+
     @Test
     void aRetainedMessageBetweenSubscribeAndDisconnectReachesTheSubscriptionOnce() {
         client.subscribe("a", 0);
