@@ -38,6 +38,9 @@ final class LeaderExpiry {
     private final String sender = "leader-" + UUID.randomUUID();
     private long sequence;
     private boolean isSending;
+    /** Whether an extra round is planned for the moment at which a lease ends. */
+    private boolean isAwaitingEnd;
+
     private long sentAt = System.nanoTime();
     private long sessionsCheckedAt = System.nanoTime();
     private long lastRound = System.nanoTime();
@@ -55,7 +58,7 @@ final class LeaderExpiry {
         ownLease = renewal;
     }
 
-    /** The pause between two rounds, which delays the detection of a dead node. */
+    /** The pause between two rounds. */
     long pauseMillis() {
         return Math.max(20, Math.min(250, timing.nodeLease().toMillis() / 5));
     }
@@ -82,13 +85,33 @@ final class LeaderExpiry {
             send(new Command.ExpireSessions(now - timing.sessionExpiry().toMillis(), MAX_SESSIONS));
             return;
         }
+        long sinceLastEntry = now - member.stateMillis().orElse(now);
         List<Answer.Living> nodes = ((Answer.ClusterView) member.ask(new Query.Cluster())).nodes();
-        boolean isAnyDead = nodes.stream().anyMatch(node -> node.silentMillis() > lease);
+        long left = shortestLease(nodes, sinceLastEntry, lease);
+        boolean isAnyDead = left < 0;
+        if (!isAnyDead && left < pauseMillis() && !isAwaitingEnd) {
+            isAwaitingEnd = true;
+            member.onScheduler(left + 1, () -> {
+                isAwaitingEnd = false;
+                runOnce();
+            });
+        }
         // a regular entry also detects a log that stands still, which blocks all lease renewals
         boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
         if (isAnyDead || isAnythingDue || isRegular) {
             send(new Command.ExpireNodes(now - lease));
         }
+    }
+
+    /**
+     * What is left of the lease that ends first; negative if it has ended. The state measures silence up to its last
+     * entry, which is seconds old in a quiet cluster.
+     */
+    static long shortestLease(List<Answer.Living> nodes, long sinceLastEntry, long lease) {
+        return nodes.stream()
+                .mapToLong(node -> lease - node.silentMillis() - sinceLastEntry)
+                .min()
+                .orElse(lease);
     }
 
     private static long millisSince(long nanos) {
@@ -111,7 +134,7 @@ final class LeaderExpiry {
         Supplier<Command.RenewNode> own = ownLease;
         Entry entry = new Entry(0, sender, ++sequence, own == null ? List.of(command) : List.of(own.get(), command));
         member.submit(MetaCodec.ENTRY.encode(entry))
-                .whenComplete((reply, fault) -> member.onScheduler(() -> done(command, reply, fault)));
+                .whenComplete((reply, fault) -> member.onScheduler(0, () -> done(command, reply, fault)));
     }
 
     private void done(Command command, Reply reply, Throwable fault) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -196,8 +197,12 @@ public final class MetaMember implements AutoCloseable {
         group = record.id();
         RaftServer.Division division = division();
         JoinFile.load(settings.directory())
-                .ifPresent(joining -> onScheduler(new ElectionHold(
-                        division, () -> joining.isAddedBy(division.getRaftConf(), settings.self()), scheduler)));
+                .ifPresent(joining -> onScheduler(
+                        0,
+                        new ElectionHold(
+                                division,
+                                () -> joining.isAddedBy(division.getRaftConf(), settings.self()),
+                                scheduler)));
         watch(division);
         return division;
     }
@@ -342,8 +347,13 @@ public final class MetaMember implements AutoCloseable {
         return machine.isAnythingDue();
     }
 
-    void onScheduler(Runnable task) {
-        scheduler.after(0, task);
+    /** The time of the last entry that was applied. */
+    OptionalLong stateMillis() {
+        return machine.stateMillis();
+    }
+
+    void onScheduler(long delayMillis, Runnable task) {
+        scheduler.after(delayMillis, task);
     }
 
     /** The followers that have answered recently; empty if this member does not lead. */
