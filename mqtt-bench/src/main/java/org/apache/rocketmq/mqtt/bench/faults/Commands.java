@@ -26,6 +26,16 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
     /** The value of {@code compatibleWith} during an upgrade. */
     private static final String FORMER_RELEASE = "d44a9946";
 
+    /**
+     * The optimizing compilers of ten processes would saturate a small machine. But a broker compares its timer wheel of
+     * 38 MB each second, which takes a quarter of a core without that compiler.
+     */
+    private static final List<String> OPTIMIZE_HOTTEST = List.of(
+            "-XX:Tier4InvocationThreshold=200000",
+            "-XX:Tier4MinInvocationThreshold=200000",
+            "-XX:Tier4CompileThreshold=2000000",
+            "-XX:Tier4BackEdgeThreshold=500000");
+
     Path home(Node node) {
         return work.resolve(node.toString());
     }
@@ -145,7 +155,9 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         if (Runtime.version().feature() >= 24) {
             command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
-        command.addAll(List.of("-Xms64m", heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-Xms64m", heap, "-XX:+UseSerialGC"));
+        boolean isBroker = node.role() == Role.BROKER || node.role() == Role.SLAVE;
+        command.addAll(isBroker ? OPTIMIZE_HOTTEST : List.of("-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Dfile.encoding=UTF-8"));
         command.add("-Dio.netty.allocator.type=pooled");
         command.add("-Djdk.net.hosts.file=" + home.resolve("hosts"));

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,13 +30,21 @@ final class FaultInjector {
         this.run = run;
     }
 
-    /** Returns when the last fault is healed. */
-    void run(List<Fault> schedule) throws IOException {
+    /**
+     * Returns when the last fault is healed.
+     *
+     * @param duration no fault begins later, except for the steps of an upgrade. Faults are late if healing takes long
+     */
+    void run(List<Fault> schedule, Duration duration) throws IOException {
         long begin = System.nanoTime();
         for (Fault fault : schedule) {
             Pacer.parkUntil(begin + TimeUnit.MILLISECONDS.toNanos(fault.atMillis()));
             while (fault.waitsFor(lasting())) {
                 Pacer.sleep(0.02);
+            }
+            if (fault.kind() != Fault.Kind.UPGRADE && System.nanoTime() - begin > duration.toNanos()) {
+                System.err.printf("the time is over before fault %d of %d%n", fault.number(), schedule.size());
+                break;
             }
             inject(fault);
         }

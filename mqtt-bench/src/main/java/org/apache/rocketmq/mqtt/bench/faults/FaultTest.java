@@ -117,7 +117,7 @@ public final class FaultTest implements Scenario {
                 Pacer toGroups = run.groups.load()) {
             Pacer.sleep(options.number("warmup"));
             warm = System.nanoTime();
-            injector.run(schedule);
+            injector.run(schedule, Duration.ofMinutes(options.number("minutes")));
             Pacer.sleep(options.number("warmup"));
         }
         run.scene.stop();
