@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -23,12 +24,12 @@ record AccessDenial(LogThrottle throttle) {
         return remark != null && remark.contains("AclException");
     }
 
-    /** Whether access control rejected the request. A broker that is closed for all clients uses the same code. */
+    /** Whether access control rejected the request. A broker that forbids it to all clients uses the same code. */
     static boolean isIn(RemotingCommand response) {
         return switch (response.getCode()) {
             case ResponseCode.SYSTEM_ERROR -> isIn(response.getRemark());
             case ResponseCode.NO_PERMISSION ->
-                !String.valueOf(response.getRemark()).startsWith("the broker[");
+                Stream.of("the broker[", "recall failed").noneMatch(String.valueOf(response.getRemark())::startsWith);
             default -> false;
         };
     }
@@ -53,7 +54,7 @@ record AccessDenial(LogThrottle throttle) {
     /** The name of the right in RocketMQ 5, and in 4.9 if it differs. */
     private static String right(int request) {
         return switch (request) {
-            case RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE -> "PUB";
+            case RequestCode.SEND_MESSAGE_V2, RequestCode.SEND_BATCH_MESSAGE, RequestCode.RECALL_MESSAGE -> "PUB";
             case RequestCode.PULL_MESSAGE, RequestCode.QUERY_MESSAGE -> "SUB";
             case RequestCode.UPDATE_AND_CREATE_TOPIC -> "CREATE (4.9: admin)";
             case RequestCode.DELETE_TOPIC_IN_BROKER -> "DELETE (4.9: admin)";

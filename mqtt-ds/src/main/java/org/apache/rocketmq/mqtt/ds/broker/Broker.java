@@ -252,8 +252,11 @@ public final class Broker {
         return progress;
     }
 
-    void says(BrokerProgress now) {
-        progress = now;
+    synchronized void says(BrokerProgress now) {
+        BrokerProgress before = progress;
+        if (before == null || now.askedAtNanos() - before.askedAtNanos() >= 0) {
+            progress = now;
+        }
         toldLogEnd(now.askedAtNanos());
     }
 

@@ -60,6 +60,12 @@ public record BrokerCapabilities(
                 .isPresent();
     }
 
+    boolean knowsRecalls() {
+        return BrokerVersion.parse(version)
+                .filter(known -> !known.isBefore(5, 3, 2))
+                .isPresent();
+    }
+
     /** Whether the request for the end of a queue creates it, so that it counts against a limit. */
     boolean createsQueuesWhenAsked() {
         return BrokerVersion.parse(version)

@@ -54,7 +54,7 @@ public final class CommitLogTracker {
     private volatile boolean closed;
 
     /** A former master that hangs must not delay the requests to the new one. */
-    private record Master(String address, PacedProbe probe) {}
+    private record Master(String address, PacedProbe probe, ProgressCheck progress) {}
 
     CommitLogTracker(
             BrokerCalls calls,
@@ -130,14 +130,28 @@ public final class CommitLogTracker {
         return probeOf(broker).send(true);
     }
 
+    /**
+     * Like {@link #refresh}, with cheap requests if the broker knows them.
+     *
+     * @param topic one that the gateway may send to and read
+     */
+    public CompletionStage<Void> refreshProgress(Broker broker, String topic) {
+        return masterOf(broker).progress().run(topic);
+    }
+
     private PacedProbe probeOf(Broker broker) {
+        return masterOf(broker).probe();
+    }
+
+    private Master masterOf(Broker broker) {
         return masters.compute(broker, (each, known) -> {
-                    String address = each.address();
-                    return known != null && known.address().equals(address)
-                            ? known
-                            : new Master(address, new PacedProbe(withProgress -> ask(each, withProgress), scheduler));
-                })
-                .probe();
+            String address = each.address();
+            if (known != null && known.address().equals(address)) {
+                return known;
+            }
+            PacedProbe probe = new PacedProbe(withProgress -> ask(each, withProgress), scheduler);
+            return new Master(address, probe, new ProgressCheck(calls, each, probe, scheduler));
+        });
     }
 
     /** The known marks, also of brokers that are down: their messages are not new when they return. */

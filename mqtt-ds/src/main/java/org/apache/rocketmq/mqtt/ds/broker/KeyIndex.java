@@ -12,6 +12,7 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.header.QueryMessageRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.QueryMessageResponseHeader;
 
 /** Finds messages by their unique key, in the index that brokers keep. See ADR 010. */
 public final class KeyIndex {
@@ -21,6 +22,9 @@ public final class KeyIndex {
 
     /** Brokers return at most as many by default. */
     private static final int MAX_LATEST = 64;
+
+    /** The answer to any search tells where the index ends. */
+    private static final String NO_KEY = "-";
 
     private final BrokerConnections connections;
 
@@ -38,6 +42,18 @@ public final class KeyIndex {
         return connections
                 .requireCheckedLog(broker, answer)
                 .thenApply(response -> positionOf(broker, topic, key, response));
+    }
+
+    /** The commit-log offset of the last message in the index, of any topic; 0 if there is none. */
+    CompletionStage<Long> lastIndexed(Broker broker, String topic) {
+        return connections
+                .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, query(topic, NO_KEY))
+                .thenApply(response -> switch (response.getCode()) {
+                    case ResponseCode.SUCCESS, ResponseCode.QUERY_NOT_FOUND ->
+                        BrokerCalls.header(response, QueryMessageResponseHeader.class)
+                                .getIndexLastUpdatePhyoffset();
+                    default -> throw AsyncRemotingClient.refusal("end of the index of " + broker, response);
+                });
     }
 
     /** Asks a slave, if any, while the master is down. If it lacks the message, the master may still have it. */

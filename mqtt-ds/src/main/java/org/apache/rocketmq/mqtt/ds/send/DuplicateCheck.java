@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -46,7 +46,7 @@ final class DuplicateCheck {
     private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
     private final BrokerCalls calls;
-    private final Function<Broker, CompletionStage<?>> refresh;
+    private final BiFunction<Broker, String, CompletionStage<?>> refresh;
     private final ConfirmedEnds confirmedEnds;
     private final Scheduler scheduler;
     private final KeyScanner scanner;
@@ -59,9 +59,12 @@ final class DuplicateCheck {
     /** Whether a broker has kept an index of message keys since its start. */
     private record KeyIndexState(long bootMillis, boolean kept) {}
 
-    /** @param refresh asks a broker for its progress; concurrent callers share one request */
+    /** @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request */
     DuplicateCheck(
-            BrokerCalls calls, Function<Broker, CompletionStage<?>> refresh, Scheduler scheduler, Meters meters) {
+            BrokerCalls calls,
+            BiFunction<Broker, String, CompletionStage<?>> refresh,
+            Scheduler scheduler,
+            Meters meters) {
         this.calls = calls;
         this.refresh = refresh;
         this.confirmedEnds = new ConfirmedEnds(calls.admin());
@@ -151,7 +154,7 @@ final class DuplicateCheck {
             Broker broker, String topic, @Nullable QueueAddress queue, String key) {
         long since = System.nanoTime();
         // Without the pause, the broker's answer could not tell earlier sends from new ones.
-        return afterPause(since, () -> awaitIndexed(broker, since, -1))
+        return afterPause(since, () -> awaitIndexed(broker, topic, since, -1))
                 .thenCompose(progress -> calls.keys()
                         .find(broker, topic, key)
                         .thenCompose(position -> position.isPresent()
@@ -186,10 +189,10 @@ final class DuplicateCheck {
     }
 
     /** Waits until all sends before {@code since} are indexed or dropped. {@code end}: after the last one, or -1. */
-    private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, long since, long end) {
+    private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, String topic, long since, long end) {
         CompletionStage<Long> asked = confirmedEnds
                 .ask(broker)
-                .thenCompose(confirmed -> refresh.apply(broker).thenApply(done -> confirmed));
+                .thenCompose(confirmed -> refresh.apply(broker, topic).thenApply(done -> confirmed));
         return asked.thenCompose(confirmed -> {
             BrokerProgress now = broker.progress();
             if (now == null || now.askedAtNanos() - since < 0) {
@@ -202,7 +205,7 @@ final class DuplicateCheck {
             if (System.nanoTime() - since > TIMEOUT_NANOS) {
                 throw new GatewayException(Category.RETRY, broker + " is busy: it has not indexed all stored messages");
             }
-            return afterPause(since, () -> awaitIndexed(broker, since, stored));
+            return afterPause(since, () -> awaitIndexed(broker, topic, since, stored));
         });
     }
 

@@ -79,7 +79,7 @@ public final class LmqMessageStore implements MessageStore {
                 directories.topics(),
                 cluster.calls(),
                 new BatchSender(cluster.calls().sends(), settings.sendTimeout().toMillis()),
-                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refresh, scheduler, meters),
+                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, scheduler, meters),
                 cluster::possible,
                 settings.brokerChoice(),
                 scheduler,

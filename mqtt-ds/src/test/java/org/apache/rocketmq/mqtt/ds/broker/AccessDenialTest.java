@@ -41,6 +41,8 @@ final class AccessDenialTest {
         RemotingCommand closed =
                 ScriptedServer.code(ResponseCode.NO_PERMISSION, "the broker[127.0.0.1] sending message is forbidden");
         assertThat(logs("a", RequestCode.SEND_MESSAGE_V2, closed)).isFalse();
+        RemotingCommand off = ScriptedServer.code(ResponseCode.NO_PERMISSION, "recall failed, operation is forbidden");
+        assertThat(logs("a", RequestCode.RECALL_MESSAGE, off)).isFalse();
     }
 
     private boolean logs(String server, int request, RemotingCommand response) {

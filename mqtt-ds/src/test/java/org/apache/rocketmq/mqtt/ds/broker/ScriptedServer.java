@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import io.netty.channel.ChannelHandlerContext;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,10 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.constant.PermName;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.remoting.common.TlsMode;
 import org.apache.rocketmq.remoting.netty.NettyRemotingServer;
 import org.apache.rocketmq.remoting.netty.NettyRequestProcessor;
@@ -267,6 +272,47 @@ public final class ScriptedServer implements AutoCloseable {
                                 "0",
                                 "maxOffset",
                                 "0")));
+    }
+
+    /** As a broker: no search finds a key. The last message in its index is at this offset of the commit log. */
+    public ScriptedServer indexedLast(long commitLogOffset) {
+        return answers(
+                RequestCode.QUERY_MESSAGE,
+                request -> withFields(
+                        ResponseCode.QUERY_NOT_FOUND,
+                        Map.of(
+                                "indexLastUpdatePhyoffset",
+                                Long.toString(commitLogOffset),
+                                "indexLastUpdateTimestamp",
+                                "1")));
+    }
+
+    /** As a broker: its commit log consists of messages of one size with these keys. An empty one stands for none. */
+    public ScriptedServer hasLog(int messageBytes, String... keys) {
+        return tellsLogEnd((long) messageBytes * keys.length).answers(RequestCode.VIEW_MESSAGE_BY_ID, request -> {
+            int offset = Integer.parseInt(request.getExtFields().get("offset"));
+            RemotingCommand response = code(ResponseCode.SUCCESS, "");
+            response.setBody(encoded(offset, messageBytes, keys[offset / messageBytes]));
+            return response;
+        });
+    }
+
+    private static byte[] encoded(long commitLogOffset, int bytes, String key) {
+        MessageExt message = new MessageExt();
+        message.setTopic("other");
+        message.setBody(new byte[1]);
+        message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
+        message.setStoreHost(message.getBornHost());
+        message.setCommitLogOffset(commitLogOffset);
+        message.setStoreSize(bytes);
+        if (!key.isEmpty()) {
+            MessageAccessor.putProperty(message, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, key);
+        }
+        try {
+            return MessageDecoder.encode(message, false);
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static RemotingCommand withFields(int responseCode, Map<String, String> fields) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.send;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -87,7 +89,7 @@ final class DuplicateCheckTest {
     @Test
     void waitsUntilTheSlavesHaveConfirmedTheLogInControllerMode() throws Exception {
         server.reports(
-                        Map.of("commitLogMaxOffset", "100", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
+                        Map.of("commitLogMaxOffset", "100", "bootTimestamp", "1", "brokerVersionDesc", "V5_2_0"),
                         "enableControllerMode=true\nallAckInSyncStateSet=true")
                 .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
                 .answers(RequestCode.GET_BROKER_EPOCH_CACHE, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
@@ -96,6 +98,49 @@ final class DuplicateCheckTest {
         assertThatThrownBy(() -> check(broker)).hasMessageContaining("has not indexed all stored messages");
         server.replicates(100, 100);
         assertThat(check(broker)).isEmpty();
+    }
+
+    @Test
+    void doesNotAskRocketMq5ForItsRuntimeInfo() throws Exception {
+        Broker broker = brokerOfVersion5();
+        server.hasLog(200, "a", "b", "c").indexedLast(400);
+
+        assertThat(check(broker)).isEmpty();
+        assertThat(server.asked())
+                .containsSubsequence(RequestCode.RECALL_MESSAGE, RequestCode.GET_BROKER_HA_STATUS)
+                .doesNotContain(RequestCode.GET_BROKER_RUNTIME_INFO);
+    }
+
+    @Test
+    void knowsHowFarTheIndexIsBehind() throws Exception {
+        Broker broker = brokerOfVersion5();
+        server.hasLog(200, "a", "b", "c").indexedLast(200);
+
+        await().untilAsserted(() -> {
+            done(cluster.commitLogs().refreshProgress(broker, "parent"));
+            assertThat(broker.progress())
+                    .extracting(BrokerProgress::end, BrokerProgress::dispatchedTo)
+                    .containsExactly(600L, 400L);
+        });
+    }
+
+    @Test
+    void reportsNoProgressWhileEarlierSendsWaitAtTheBroker() throws Exception {
+        Broker broker = brokerOfVersion5();
+        server.answers(RequestCode.RECALL_MESSAGE, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "full"));
+
+        assertThatThrownBy(() -> check(broker)).hasMessageContaining("does not report its progress");
+        assertThat(server.asked()).doesNotContain(RequestCode.GET_BROKER_RUNTIME_INFO);
+    }
+
+    @Test
+    void asksForTheRuntimeInfoOnceIfTheLogEndsWithAMessageWithoutAKey() throws Exception {
+        Broker broker = brokerOfVersion5();
+        reportsVersion5(600).hasLog(200, "a", "b", "").indexedLast(200);
+
+        assertThat(check(broker)).isEmpty();
+        assertThat(check(broker)).isEmpty();
+        assertThat(server.asked()).containsOnlyOnce(RequestCode.GET_BROKER_RUNTIME_INFO);
     }
 
     @Test
@@ -126,6 +171,23 @@ final class DuplicateCheckTest {
         return start();
     }
 
+    private Broker brokerOfVersion5() throws Exception {
+        reportsVersion5(200)
+                .hasEmptyQueues()
+                .answers(
+                        RequestCode.RECALL_MESSAGE,
+                        request -> ScriptedServer.code(ResponseCode.ILLEGAL_OPERATION, "recall handle is invalid"));
+        Broker broker = start();
+        server.asked().clear();
+        return broker;
+    }
+
+    private ScriptedServer reportsVersion5(long logEnd) {
+        return server.reports(
+                Map.of("commitLogMaxOffset", "" + logEnd, "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
+                "messageIndexEnable=true");
+    }
+
     private Broker start() throws Exception {
         server.lists(Map.of("broker-a", server.address()))
                 .answers(
@@ -143,7 +205,7 @@ final class DuplicateCheckTest {
 
     private Optional<Outgoing.Stored> check(Broker broker, List<QueueAddress> readable) throws Exception {
         DuplicateCheck duplicates =
-                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refresh, recording, meters);
+                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, recording, meters);
         return done(duplicates.find(
                 new TopicQueues(readable, List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key"));
     }

@@ -103,7 +103,7 @@ final class OrderedSenderTest {
                 new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                 calls,
                 new BatchSender(calls.sends(), 1_000),
-                new DuplicateCheck(calls, broker -> CompletableFuture.completedStage(null), delayed, meters),
+                new DuplicateCheck(calls, (broker, topic) -> CompletableFuture.completedStage(null), delayed, meters),
                 List::of,
                 BrokerChoice.FIRST_LEVEL,
                 delayed,
