@@ -41,11 +41,10 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     /** Of each publisher, at each QoS. */
     private static final int TOPICS_EACH = 3;
 
-    private static final int BURSTS_PER_SECOND = 2;
+    private static final int SINGLES_PER_BURST = 15;
     private static final int BURST = 9;
 
     /** Messages a second in bursts. */
-    static final int BURST_RATE = BURSTS_PER_SECOND * BURST;
 
     /** How often subscribers make sure that the gateway has their acknowledgements. */
     private static final int PING_MILLIS = 250;
@@ -160,9 +159,9 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     }
 
     /** Bursts of one publisher and QoS after another, until the pacer is closed. */
-    Pacer bursts() {
+    Pacer bursts(int singlesPerSecond) {
         return new Pacer(
-                BURSTS_PER_SECOND,
+                (double) singlesPerSecond / SINGLES_PER_BURST,
                 (index, due) -> clients.sendBurst((int) (index * TOPICS_EACH % firstWillFlow), TOPICS_EACH, BURST));
     }
 

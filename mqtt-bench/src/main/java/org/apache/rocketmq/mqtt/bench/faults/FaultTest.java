@@ -100,7 +100,7 @@ public final class FaultTest implements Scenario {
 
     /** Room for all messages of the run, so that only the fault fills a disk. */
     private static long diskBytes(Options options) {
-        long perSecond = (long) options.number("rate") + options.number("group-rate") + FaultRun.BURST_RATE;
+        long perSecond = options.number("rate") * 2L + options.number("group-rate"); // with bursts
         long seconds = options.number("minutes") * 60L + options.number("warmup") * 2L;
         return SPARE_DISK_BYTES + perSecond * seconds * STORED_MESSAGE_BYTES;
     }
@@ -113,7 +113,7 @@ public final class FaultTest implements Scenario {
         FaultInjector injector = new FaultInjector(cluster, run);
         long warm;
         try (Pacer load = new Pacer(options.number("rate"), run.clients::send);
-                Pacer bursts = run.bursts();
+                Pacer bursts = run.bursts(options.number("rate"));
                 Pacer toGroups = run.groups.load()) {
             Pacer.sleep(options.number("warmup"));
             warm = System.nanoTime();
