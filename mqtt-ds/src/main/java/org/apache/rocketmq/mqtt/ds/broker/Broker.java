@@ -243,6 +243,16 @@ public final class Broker {
         return doubts.isAny();
     }
 
+    /** Whether the master has changed or lost its connection, and its log is not yet compared with the known one. */
+    public boolean mayHaveOtherLog() {
+        return doubts.mayHaveOtherMaster();
+    }
+
+    /** Whether a slave has each message that can be read at the master, as with DLedger. */
+    public boolean showsOnlyCopiedMessages() {
+        return mayUseDLedger && capabilities().waitsForSlave();
+    }
+
     void wasAway() {
         doubts.wasAway();
     }

@@ -51,7 +51,11 @@ final class BrokerConnections {
             int code,
             @Nullable CommandCustomHeader header,
             long timeoutMillis) {
-        return client.call(broker.address(), code, header, null, timeoutMillis).whenComplete((response, fault) -> {
+        String master = broker.address();
+        return client.call(master, code, header, null, timeoutMillis).whenComplete((response, fault) -> {
+            if (!master.equals(broker.address())) {
+                return; // says nothing about the new master
+            }
             Streak timeouts = broker.symptoms.timeouts();
             if (fault == null) {
                 timeouts.end();
@@ -92,9 +96,16 @@ final class BrokerConnections {
         });
     }
 
-    /** Completes with a response of the master after trying to check its log, if that is necessary. */
+    /**
+     * Completes with a response of the master after trying to check its log, if that is necessary. Fails with RETRY if
+     * another server has become the master since the request: the former one may still write a log of its own.
+     */
     <T> CompletionStage<T> checkLog(Broker broker, CompletionStage<T> answer) {
+        String master = broker.address();
         return answer.whenComplete((value, fault) -> {
+                    if (!master.equals(broker.address())) {
+                        return;
+                    }
                     if (fault != null && AsyncRemotingClient.timedOut(fault)) {
                         broker.doubts.wasSilent();
                     } else if (fault != null && !GatewayException.of(fault).isRemoteRefusal()) {
@@ -103,7 +114,14 @@ final class BrokerConnections {
                 })
                 .thenCompose(value -> broker.isSuspect()
                         ? askForLogEnd.apply(broker).thenApply(asked -> value)
-                        : CompletableFuture.completedStage(value));
+                        : CompletableFuture.completedStage(value))
+                .thenApply(value -> {
+                    if (!master.equals(broker.address())) {
+                        throw new GatewayException(
+                                Category.RETRY, broker + ": the answer is from its former master " + master);
+                    }
+                    return value;
+                });
     }
 
     CompletionStage<RemotingCommand> read(Replica server, Broker broker, int code, CommandCustomHeader header) {

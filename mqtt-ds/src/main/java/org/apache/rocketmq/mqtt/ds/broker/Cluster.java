@@ -40,6 +40,7 @@ public final class Cluster implements AutoCloseable {
     private final BrokerCalls calls;
     private final UnavailableBrokers unavailable;
     private final CommitLogTracker commitLogs;
+    private final EpochWatch epochs;
     private final CommitLogStateStore store;
     private final BrokerTable brokers;
     private final MissingBrokers missing;
@@ -69,6 +70,7 @@ public final class Cluster implements AutoCloseable {
         routes = new TopicRoutes(nameServer, brokers, choice, calls.admin());
         createdTopics = new CreatedTopics(bookmarks);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
+        epochs = new EpochWatch(calls.admin(), commitLogs);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
     }
 
@@ -164,9 +166,14 @@ public final class Cluster implements AutoCloseable {
                             calls.capabilities.repeat(answering());
                             return commitLogs
                                     .adopt(brokers.all())
-                                    .thenCompose(adopted -> commitLogs.poll())
-                                    .thenAccept(marks -> returned.forEach(broker -> listener.onAvailable(broker)));
+                                    .thenCompose(adopted -> poll())
+                                    .thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
                         }));
+    }
+
+    private CompletionStage<Void> poll() {
+        long now = System.nanoTime();
+        return commitLogs.poll().thenRun(() -> answering().forEach(broker -> epochs.afterPoll(broker, now)));
     }
 
     /** The brokers that answer. After its restart, a name server may not list a broker for up to a minute. */

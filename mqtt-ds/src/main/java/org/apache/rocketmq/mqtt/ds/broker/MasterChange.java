@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 
 /**
@@ -46,11 +49,14 @@ record MasterChange(
             MasterTerm term, List<EpochEntry> epochs, Map<String, String> settings, Map<String, String> runtimeInfo) {
         MasterTerm before = known.term();
         if (before.epoch() > 0 && term.epoch() > before.epoch()) {
-            return CompletableFuture.completedStage(ifCut(epochs.stream()
+            List<Long> starts = epochs.stream()
                     .filter(entry -> entry.getEpoch() > before.epoch())
-                    .mapToLong(EpochEntry::getStartOffset)
-                    .min()
-                    .orElseThrow()));
+                    .map(EpochEntry::getStartOffset)
+                    .toList();
+            // A process that was a slave in between also has the epoch of the other master.
+            boolean wasElectedAgain = starts.size() == 1 && term.bootMillis() == before.bootMillis();
+            return CompletableFuture.completedStage(
+                    wasElectedAgain ? OptionalLong.empty() : ifCut(Collections.min(starts)));
         }
         if (!before.isKnown() || term.bootMillis() == before.bootMillis()) {
             return CompletableFuture.completedStage(OptionalLong.empty());
@@ -59,6 +65,10 @@ record MasterChange(
         long uptimeMillis = BrokerProgress.uptimeMillis(runtimeInfo);
         if (uptimeMillis <= System.currentTimeMillis() - known.markedMillis()) {
             return afterStart(term.bootMillis(), runtimeInfo, usesDLedger);
+        }
+        if (term.epoch() > 0 && term.epoch() < before.epoch()) {
+            throw new GatewayException(
+                    Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
         }
         if (usesDLedger) { // only a follower with all committed messages is elected
             return CompletableFuture.completedStage(OptionalLong.empty());

@@ -93,9 +93,13 @@ public final class SendCalls {
     private CompletionStage<RemotingCommand> call(
             Broker broker, int code, CommandCustomHeader header, byte[] body, long timeoutMillis) {
         long sentNanos = System.nanoTime();
+        String master = broker.address();
         CompletionStage<RemotingCommand> answer = connections
                 .send(broker, code, header, body, timeoutMillis)
                 .whenComplete((response, fault) -> {
+                    if (!master.equals(broker.address())) {
+                        return; // says nothing about the new master
+                    }
                     if (fault == null) {
                         SendResult result = resultOf(broker, response);
                         monitor.answered(broker, result, response.getRemark(), sentNanos, System.nanoTime());

@@ -69,7 +69,7 @@ public record BrokerFacts(
      */
     public boolean waitsForSlave() {
         if (isOn("enableDLegerCommitLog")) {
-            return setting("dLegerPeers").orElse("").split(";", -1).length > 2;
+            return setting("dLegerPeers").orElse("").matches(".+;.+"); // a majority of two is two
         }
         if (!setting("brokerRole").orElse("").equals("SYNC_MASTER")
                 || isOn("enableControllerMode")

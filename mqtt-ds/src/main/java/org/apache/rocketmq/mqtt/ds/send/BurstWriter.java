@@ -42,6 +42,7 @@ final class BurstWriter {
 
     private final Senders senders;
     private final RecentBursts recent;
+    private final StoredReferences storedReferences;
     private final Meters.Counter references;
     private final Meters.Counter copies;
 
@@ -53,11 +54,24 @@ final class BurstWriter {
             return stored.position() != ArrivalListener.UNKNOWN
                     && (!stored.wasFound() || publication.original().outgoing().mayHaveCopy());
         }
+
+        /** The log of a new master can have other bytes at the message's offset. Then the light queues get a copy. */
+        boolean mayBeReferencedNow() {
+            return publication.original().outgoing().permit.getAsBoolean()
+                    && !stored.broker().mayHaveOtherLog()
+                    && !stored.broker().isOfEarlierGeneration(stored.position());
+        }
+
+        long positionToRestore() {
+            return publication.isAtMostOnce() ? ArrivalListener.UNKNOWN : stored.position(); // [MQTT-4.3.1-1]
+        }
     }
 
     BurstWriter(Senders senders, RecentBursts recent, Meters meters) {
         this.senders = senders;
         this.recent = recent;
+        this.storedReferences = new StoredReferences(senders, meters);
+        senders.cluster().listen(storedReferences);
         this.references = meters.counter("mqtt_store_references");
         this.copies = meters.counter("mqtt_store_reference_copies");
     }
@@ -145,17 +159,20 @@ final class BurstWriter {
                 id,
                 broker,
                 messages.stream().map(each -> each.publication().message()).toList());
-        BooleanSupplier permit = () -> messages.stream()
-                .allMatch(
-                        each -> each.publication().original().outgoing().permit.getAsBoolean());
+        BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
         String key = Reference.keyOf(id);
-        Outgoing reference = senders.outgoing(new Reference(id, targets, bits).encode(), new Once(key, false, permit));
+        Reference content = new Reference(id, targets, bits);
+        Outgoing reference = senders.outgoing(content.encode(), new Once(key, false, permit));
         reference.bindTo(broker);
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(new OrderedSender.Key(Reference.topicOf(id), new TopicName(key), null), reference)
                 .handle((stored, fault) -> {
                     if (fault == null) {
+                        List<Long> positions = messages.stream()
+                                .map(Unlisted::positionToRestore)
+                                .toList();
+                        storedReferences.add(content, positions, stored, reference.body.length);
                         referred(reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -205,7 +206,9 @@ final class Outgoing {
         Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
         unanswered.forEach((broker, queue) -> brokers.put(broker, Optional.of(queue)));
         if (mayBeStored) {
-            all.forEach(broker -> brokers.putIfAbsent(broker, Optional.empty()));
+            // Other brokers can have another reference of the same burst, with the same key.
+            (onlyBroker == null ? all : List.of(onlyBroker))
+                    .forEach(broker -> brokers.putIfAbsent(broker, Optional.empty()));
         }
         return brokers;
     }

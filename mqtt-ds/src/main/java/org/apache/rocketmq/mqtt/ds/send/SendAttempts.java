@@ -109,8 +109,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         return search.result().thenCompose(stored -> {
             if (stored.isPresent()) {
                 // While the master is away, only a slave can have answered.
-                return acknowledged(
-                        message, home, stored.get(), !stored.get().broker().hasMaster());
+                Broker at = stored.get().broker();
+                return acknowledged(message, home, stored.get(), !at.hasMaster() || at.showsOnlyCopiedMessages());
             }
             message.notFound(search.startedAt());
             return sendAlone(message, home);

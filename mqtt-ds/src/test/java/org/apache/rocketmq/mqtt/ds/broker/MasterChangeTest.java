@@ -86,6 +86,61 @@ final class MasterChangeTest {
         assertThat(checked(other).mark()).isEqualTo(END);
     }
 
+    /** A controller elects the same master again after it has missed heartbeats. The connections stay open. */
+    @Test
+    void keepsTheGenerationIfTheSameMasterIsElectedAgain() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER);
+        epochs(0, MARK);
+        broker(gateway).acknowledgedAt(END - 100);
+
+        assertThat(checked(gateway).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void startsAGenerationIfTheSameMasterWasASlaveInBetween() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER);
+        epochs(0, 7_000, 10_000);
+
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    @Test
+    void doesNotTakeAnEarlierElectionOfTheSameMasterForTheFailover() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(11_000, 1, RUNNING, 11_000), CONTROLLER);
+        epochs(0, MARK);
+        await().pollDelay(Duration.ZERO).atMost(20, SECONDS).until(() -> {
+            done(gateway.refresh());
+            return broker(gateway).logState().term().epoch() == 2;
+        });
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK, 10_500);
+
+        assertNewFrom(10_500, checked(gateway));
+    }
+
+    /** A gateway can learn the new epoch from another one before its name server lists the new master. */
+    @Test
+    void doesNotGoBackToAMasterThatHasMissedAnElection() throws Exception {
+        firstMaster(CONTROLLER);
+        epochs(0, 7_000);
+        Cluster gateway = gateway();
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0);
+        queue(BOOT, 6_900, BOOT, 7_000);
+        broker(gateway).wasAway();
+
+        done(gateway.commitLogs().refreshMark(broker(gateway)));
+
+        assertThat(broker(gateway).isSuspect()).isTrue();
+        assertThat(broker(gateway).mark()).isEqualTo(MARK);
+    }
+
     @Test
     void findsTheFirstMessageSinceAStartThatNoGatewayHasSeen() throws Exception {
         firstMaster("");

@@ -163,6 +163,7 @@ class RequirementTest {
         "V4_9_7, brokerRole=SYNC_MASTER, true",
         "V4_9_7, brokerRole=ASYNC_MASTER, false",
         "V4_9_7, enableDLegerCommitLog=true dLegerPeers=n0-a:1;n1-b:1;n2-c:1, true",
+        "V5_5_0, enableDLegerCommitLog=true dLegerPeers=n0-a:1;n1-b:1, true",
         "V4_9_7, brokerRole=SYNC_MASTER enableDLegerCommitLog=true dLegerPeers=n0-a:1, false",
         "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=1, false",
         "V5_5_0, brokerRole=SYNC_MASTER inSyncReplicas=2, true",
