@@ -261,20 +261,27 @@ final class DataServerTest {
     }
 
     @Test
-    void deliversABackendMessageOutsideItsParentTopicOnce() throws Exception {
+    void deliversDelayedTransactionalAndFifoMessagesOutsideTheirParentTopicOnce() throws Exception {
         String parent = fresh();
         String other = fresh();
+        String unsubscribed = fresh();
         try (Subscriber device = Subscriber.to(parent + "/+", ROUTES, server);
                 Subscriber ofOther = Subscriber.to(other, ROUTES, server)) { // so both readers see the message
-            send(other, "first", parent + "/1", null);
+            MessageExt fifo = message(other, "fifo", parent + "/1");
+            fifo.putUserProperty(MessageConst.PROPERTY_SHARDING_KEY, "group");
+            service.send(fifo);
             send(other, "plain", null, null);
-            send(fresh(), "of a topic without subscribers", parent + "/1", null);
+            send(unsubscribed, "record in an archive", parent + "/1", null);
+            MessageExt delayed = message(unsubscribed, "delayed", parent + "/1");
+            delayed.setDeliverTimeMs(System.currentTimeMillis() + 1_000);
+            service.send(delayed);
+            Transactions.commit(service.getNamesrvAddr(), message(unsubscribed, "committed", parent + "/1"));
             await().atMost(TIMEOUT)
-                    .until(() ->
-                            device.payloads().size() >= 2 && !ofOther.payloads().isEmpty());
+                    .until(() -> device.payloads().containsAll(List.of("fifo", "delayed", "committed"))
+                            && !ofOther.payloads().isEmpty());
             publish(parent + "/1", "last");
             await().atMost(TIMEOUT).until(() -> device.payloads().contains("last"));
-            assertThat(device.payloads()).containsExactlyInAnyOrder("first", "of a topic without subscribers", "last");
+            assertThat(device.payloads()).containsExactlyInAnyOrder("fifo", "delayed", "committed", "last");
             assertThat(ofOther.payloads()).containsExactly("plain");
         }
     }
@@ -379,15 +386,20 @@ final class DataServerTest {
 
     private static void send(String topic, String body, @Nullable String mqttTopic, @Nullable String queues)
             throws Exception {
+        MessageExt message = message(topic, body, mqttTopic);
+        if (queues != null) {
+            message.putUserProperty("INNER_MULTI_DISPATCH", queues);
+        }
+        service.send(message);
+    }
+
+    private static MessageExt message(String topic, String body, @Nullable String mqttTopic) {
         MessageExt message = new MessageExt();
         message.setTopic(topic);
         message.setBody(body.getBytes(StandardCharsets.UTF_8));
         if (mqttTopic != null) {
             message.putUserProperty("originMqttTopic", mqttTopic);
         }
-        if (queues != null) {
-            message.putUserProperty("INNER_MULTI_DISPATCH", queues);
-        }
-        service.send(message);
+        return message;
     }
 }

@@ -70,8 +70,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         this.parents = parents;
         Executor owner = task -> scheduler.after(0, task);
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
-        ServiceTopics serviceTopics =
-                new ServiceTopics(parents, topic -> directTopics.isEmpty() || directTopics.contains(topic));
+        ServiceTopics serviceTopics = new ServiceTopics(parents, directTopics);
         RoutedMessageHandler routed = new RoutedMessageHandler(
                 serviceTopics,
                 queues,
@@ -87,7 +86,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 new SubscribedTopics(cluster, starts, owner),
                 starts,
                 parents::isOpen,
-                serviceTopics.isFeedTopic(),
+                serviceTopics::isFeedTopic,
                 routed,
                 new DirectMessageHandler(
                         serviceTopics,

@@ -47,7 +47,7 @@ record DirectMessageHandler(
         topics.parents().removeCopiedProperties(stored);
         CompletionStage<Void> done = retained.store(stored, assignment)
                 .thenCombine(deliver(stored, broker, again, assignment), (kept, delivered) -> null);
-        return topics.isOutsideItsParent(stored)
+        return topics.isRoutedOutsideItsParent(stored)
                 ? done.thenCombine(subscribers.route(stored, broker, again, assignment), (first, routed) -> null)
                 : done;
     }

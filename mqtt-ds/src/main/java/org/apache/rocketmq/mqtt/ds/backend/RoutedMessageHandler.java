@@ -43,7 +43,7 @@ record RoutedMessageHandler(
     @Override
     public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
         topics.parents().removeCopiedProperties(stored);
-        return topics.isOutsideItsParent(stored)
+        return topics.isRoutedOutsideItsParent(stored)
                 ? CompletableFuture.completedStage(null) // DirectMessageHandler routes it
                 : route(stored, broker, again, assignment);
     }

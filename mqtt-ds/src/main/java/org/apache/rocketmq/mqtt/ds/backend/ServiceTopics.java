@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.function.Predicate;
+import java.util.Set;
+import org.apache.rocketmq.common.attribute.TopicMessageType;
+import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
@@ -10,15 +13,33 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
  * Decides which of the two readers of a RocketMQ topic delivers a message to subscribers. Subscriptions start readers
  * only for their parent topics. But RocketMQ 5 wants delayed, transactional and FIFO messages in topics of their own.
  *
- * @param isFeedTopic whether a topic is read without subscriptions
+ * @param feedTopics those that are read without subscriptions; empty for all
  */
-record ServiceTopics(ParentTopics parents, Predicate<String> isFeedTopic) {
+record ServiceTopics(ParentTopics parents, Set<String> feedTopics) {
 
-    /** Whether the message is in a feed topic and names an MQTT topic with another parent. */
-    boolean isOutsideItsParent(MessageExt stored) {
+    boolean isFeedTopic(String topic) {
+        return feedTopics.isEmpty() || feedTopics.contains(topic);
+    }
+
+    /**
+     * Whether the message names an MQTT topic with another parent, and is meant for its subscribers. A normal message
+     * there may be a record in an archive, which must not repeat a command: an operator has to name its topic.
+     */
+    boolean isRoutedOutsideItsParent(MessageExt stored) {
         String topic = stored.getUserProperty(MessageProperties.TOPIC);
         return topic != null
-                && isFeedTopic.test(stored.getTopic())
-                && !parents.mayStore(stored.getTopic(), topic.split("/", 2)[0]);
+                && !parents.mayStore(stored.getTopic(), topic.split("/", 2)[0])
+                && (feedTopics.isEmpty() ? needsOwnTopic(stored) : feedTopics.contains(stored.getTopic()));
+    }
+
+    /** A message that a consumer has received and sent again keeps the type of the original. */
+    private static boolean needsOwnTopic(MessageExt stored) {
+        boolean isSentAgain = stored.getProperty(MessageConst.PROPERTY_MAX_OFFSET) != null
+                || stored.getProperty(MessageConst.PROPERTY_CONSUME_START_TIMESTAMP) != null;
+        return !isSentAgain
+                && (TopicMessageType.parseFromMessageProperty(stored.getProperties()) != TopicMessageType.NORMAL
+                        || MessageSysFlag.getTransactionValue(stored.getSysFlag())
+                                == MessageSysFlag.TRANSACTION_COMMIT_TYPE
+                        || stored.getProperty(MessageConst.PROPERTY_REAL_TOPIC) != null); // it had a delay level
     }
 }
