@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import java.util.List;
 
 import java.util.Map;
 import java.util.OptionalLong;
@@ -53,10 +55,22 @@ final class CommitLogCheck {
 
     /** Fails if the server does not answer, answers with an error, or is not the master. */
     CompletionStage<Verdict> run(boolean withProgress) {
-        boolean isEndEnough = !withProgress && !mayHaveOtherMaster() && broker.progress() != null;
-        return isEndEnough && broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
-                ? calls.admin().replicationStatus(broker).thenCompose(status -> handleStatus(status.orElse(null)))
-                : askRuntimeInfo();
+        boolean isEndEnough = !withProgress && !broker.doubts.mayHaveOtherMaster() && broker.progress() != null;
+        if (!isEndEnough || broker.logEndRequest != LogEndRequest.REPLICATION_STATUS) {
+            return askRuntimeInfo();
+        }
+        return mayHaveOtherMaster() // a silent master may be overloaded, and its epochs cost it nothing
+                ? calls.admin().epochs(broker).thenCompose(all -> isSameEpoch(all) ? askStatus() : askRuntimeInfo())
+                : askStatus();
+    }
+
+    private boolean isSameEpoch(List<EpochEntry> epochs) {
+        return epochs.stream().mapToLong(EpochEntry::getEpoch).max().orElse(0)
+                == known.term().epoch();
+    }
+
+    private CompletionStage<Verdict> askStatus() {
+        return calls.admin().replicationStatus(broker).thenCompose(status -> handleStatus(status.orElse(null)));
     }
 
     /** A controller may have elected other masters while this one was silent. */

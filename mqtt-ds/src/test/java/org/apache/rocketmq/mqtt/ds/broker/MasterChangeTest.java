@@ -99,6 +99,22 @@ final class MasterChangeTest {
     }
 
     @Test
+    void asksASilentMasterForItsRuntimeInfoOnlyAfterAnElection() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        broker(gateway).logEndRequest = LogEndRequest.REPLICATION_STATUS;
+        server.tellsLogEnd(MARK).asked().clear();
+
+        assertThat(checkedAfterSilence(gateway).mark()).isEqualTo(MARK);
+        assertThat(server.asked()).doesNotContain(RequestCode.GET_BROKER_RUNTIME_INFO);
+
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER).tellsLogEnd(END);
+        epochs(0, 7_000, 10_000);
+
+        assertNewFrom(7_000, checkedAfterSilence(gateway));
+    }
+
+    @Test
     void startsAGenerationIfTheSameMasterWasASlaveInBetween() throws Exception {
         firstMaster(CONTROLLER);
         Cluster gateway = gateway();
@@ -295,8 +311,17 @@ final class MasterChangeTest {
 
     /** The gateway connects again, and asks until it has an answer. */
     private static Broker checked(Cluster gateway) {
+        broker(gateway).wasAway();
+        return withoutDoubts(gateway);
+    }
+
+    private static Broker checkedAfterSilence(Cluster gateway) {
+        broker(gateway).doubts.wasSilent();
+        return withoutDoubts(gateway);
+    }
+
+    private static Broker withoutDoubts(Cluster gateway) {
         Broker broker = broker(gateway);
-        broker.wasAway();
         await().pollDelay(Duration.ZERO).atMost(60, SECONDS).until(() -> {
             done(gateway.commitLogs().refreshMark(broker));
             return !broker.isSuspect();
