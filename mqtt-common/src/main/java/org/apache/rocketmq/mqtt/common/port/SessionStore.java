@@ -84,6 +84,7 @@ public interface SessionStore {
 
     /**
      * Ends a claim without its will. A persistent session stays until it expires. Does nothing if a later claim exists.
+     * If the claim has ended with the lease of its node, the changes should still be applied.
      *
      * @param last changes to apply first; empty for a clean claim
      */

@@ -145,6 +145,8 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         if (entry != null && isLive(claim)) {
             entry.will = null;
             finish(entry, last);
+        } else if (entry != null && entry.claim.equals(claim) && !entry.clean) {
+            entry.apply(last, routes);
         }
         return CompletableFuture.completedStage(null);
     }

@@ -288,6 +288,16 @@ public abstract class SessionStoreContract {
     }
 
     @Test
+    void releaseOfAnEndedClaimStoresItsChangesIfNoLaterClaimExists() {
+        Claimed claimed = claim(false);
+        done(sessions.end(claimed.claim(), List.of()));
+
+        done(sessions.release(claimed.claim(), List.of(new SessionChange.Received(1, "late"))));
+
+        assertThat(claim(false).state().received()).containsOnlyKeys(1);
+    }
+
+    @Test
     void releaseOfAnOldClaimHasNoEffect() {
         Claimed early = claim(false);
         Claimed late = claim(false);

@@ -281,10 +281,18 @@ public final class SessionOwnership {
             registered.permit.end();
         }
         boolean endsSession = newExpirySeconds != null && newExpirySeconds == 0;
-        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : withoutOffsets(changes));
+        List<SessionChange> progress = withoutOffsets(changes);
+        unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : progress);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
-            unwritten.ended(held, loop);
+            // After the end of a lease, the client's next gateway does not know that it could ask this one.
+            boolean mayLackLease = reason == DisconnectReason.LEASE_LOST
+                    || !node.ports().nodes().isLeaseSure();
+            if (mayLackLease && !progress.isEmpty()) {
+                endClaim("changes of " + client, held, () -> release(held, progress));
+            } else {
+                unwritten.ended(held, loop);
+            }
             return;
         }
         List<SessionChange> last = new ArrayList<>(changes);

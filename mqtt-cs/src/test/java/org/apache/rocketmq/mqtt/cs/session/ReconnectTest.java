@@ -98,6 +98,19 @@ final class ReconnectTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"here", "there"})
+    void acknowledgementsOutlastTheLossOfTheLease(String to) {
+        fakes.metadata.takenForDead();
+        settle();
+        assertThat(first.isOpen()).isFalse();
+
+        TestClient next = connect(gateway(to));
+        settle();
+
+        assertThat(next.received()).containsExactly(PRESENT, SECOND_AGAIN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"here", "there"})
     void claimMayOvertakeTheRelease(String to) {
         fakes.releases.shut();
         first.send(Bytes.disconnect());

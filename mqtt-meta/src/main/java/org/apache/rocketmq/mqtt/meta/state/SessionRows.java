@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Command.ClaimSession;
 import org.apache.rocketmq.mqtt.meta.command.Command.EndSession;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -156,8 +157,22 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         ClaimRow row = live(claim);
         if (row != null) {
             end(claim.client(), row.withoutWill(), last);
+        } else if (takesLateChanges(claim)) {
+            change(claim.client(), last);
         }
         return Result.DONE;
+    }
+
+    /**
+     * A node that was taken for dead still knows what its clients have acknowledged. Members of the earlier release would
+     * ignore that, and all are upgraded before a feature is in use.
+     */
+    private boolean takesLateChanges(Claim ended) {
+        ClaimRow row = latest(ended.client());
+        return row != null
+                && row.epoch() == ended.epoch()
+                && !row.clean()
+                && transaction.head.featuresInUse.contains(Feature.SENT_AHEAD.name());
     }
 
     /** Ends a claim and makes its will due to the node at the same time, so that the will is never without an owner. */

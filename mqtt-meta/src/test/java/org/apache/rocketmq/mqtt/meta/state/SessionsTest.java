@@ -40,8 +40,22 @@ final class SessionsTest extends StateTestBase {
     }
 
     @Test
+    void ignoresChangesOfAnEndedClaimWhileEarlierReleasesMayRun() {
+        Claim claim = writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).claim();
+        writer.join("n1", 2);
+
+        writer.done("n1", new Command.ReleaseSession(claim, List.of(new SessionChange.Received(1, "late"))));
+
+        assertThat(writer.claim("n1", "c", false, ClaimRequest.LONGEST, null)
+                        .state()
+                        .received())
+                .isEmpty();
+    }
+
+    @Test
     void behavesLikeTheMetadataInMemory() {
         writer.joinWithFeatures("n1", 1);
+        writer.joinWithFeatures("n2", 1);
         InMemoryRoutes routes = new InMemoryRoutes();
         InMemoryMetadata memory = new InMemoryMetadata(routes);
         RecordingListener wanted = new RecordingListener();

@@ -11,8 +11,8 @@ public enum Feature {
     REFERENCES,
 
     /**
-     * Stored sessions know their queue offsets and which messages beyond their positions were sent, and a claim tells which
-     * one it has fenced.
+     * Stored sessions know their queue offsets and which messages beyond their positions were sent, a claim tells which
+     * one it has fenced, and a claim that has ended with its lease can store its last changes.
      */
     SENT_AHEAD
 }
