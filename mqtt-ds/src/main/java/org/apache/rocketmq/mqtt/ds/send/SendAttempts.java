@@ -203,6 +203,10 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                             && !home.broker().capabilities().hasLightQueues()) {
                         return noLightQueues(home.broker()); // it has just restarted without them
                     }
+                    if (isUnconfirmed(message, home.broker(), response)) {
+                        message.unanswered(home);
+                        return retry("send to " + home + ": its slaves have not confirmed the message");
+                    }
                     countIfElsewhere(home.broker());
                     context.rules().stored(message.properties, sent.properties());
                     context.log().stored(home.broker(), response);
@@ -211,6 +215,14 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                             && home.broker().capabilities().waitsForSlave();
                     return acknowledged(message, home, stored, isAtSlave);
                 });
+    }
+
+    /** A controller may elect a slave that lacks such a message, and the master does not deliver it yet. */
+    private boolean isUnconfirmed(Outgoing message, Broker broker, SendResponse response) {
+        return response.result() == SendResult.STORED_SLAVE_LATE
+                && broker.capabilities().indexesAfterSlaves()
+                && context.replication() == null
+                && !message.isAtMostOnce;
     }
 
     /** Completes when the message may be acknowledged: at once, unless a slave must have it. */

@@ -94,6 +94,23 @@ final class FailoverTest {
     }
 
     @Test
+    void doesNotAcknowledgeWhatTheSlavesOfAControllerHaveNotConfirmed() throws Exception {
+        first.server.reports(
+                Map.of("commitLogMaxOffset", Long.toString(START), "bootTimestamp", "1"),
+                "enableControllerMode=true\nallAckInSyncStateSet=true\nenableLmq=true\nenableMultiDispatch=true");
+        first.server.answers(
+                RequestCode.GET_BROKER_EPOCH_CACHE, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
+        LmqMessageStore store = start(new TestSettings(names.address()));
+        await().atMost(20, SECONDS).until(() -> broker().capabilities().indexesAfterSlaves());
+        first.code = ResponseCode.FLUSH_SLAVE_TIMEOUT;
+        first.beforeAnswer = () -> first.code = ResponseCode.SUCCESS;
+
+        done(store.append(message(0, Qos.AT_LEAST_ONCE)));
+
+        assertThat(first.stored).hasSize(2);
+    }
+
+    @Test
     void usesNoOffsetOfTheFormerMaster() throws Exception {
         start(new TestSettings(names.address()));
         first.server.answers(RequestCode.PULL_MESSAGE, request -> {
@@ -241,6 +258,7 @@ final class FailoverTest {
         volatile CompletableFuture<Void> mayAnswer = CompletableFuture.completedFuture(null);
         volatile Runnable beforeAnswer = () -> {};
         volatile @Nullable Runnable insteadOfReference;
+        volatile int code = ResponseCode.SUCCESS;
 
         Master() {
             endsAt(START);
@@ -274,7 +292,7 @@ final class FailoverTest {
             }
             message.setCommitLogOffset(end.getAndAdd(100));
             stored.add(message);
-            RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
+            RemotingCommand response = ScriptedServer.code(code, "");
             response.addExtField("msgId", String.format("7F00000100002A9F%016X", message.getCommitLogOffset()));
             return response;
         }
