@@ -29,7 +29,8 @@ record AccessDenial(LogThrottle throttle) {
         return switch (response.getCode()) {
             case ResponseCode.SYSTEM_ERROR -> isIn(response.getRemark());
             case ResponseCode.NO_PERMISSION ->
-                Stream.of("the broker[", "recall failed").noneMatch(String.valueOf(response.getRemark())::startsWith);
+                Stream.of("the broker[", "the topic[", "recall failed")
+                        .noneMatch(String.valueOf(response.getRemark())::startsWith);
             default -> false;
         };
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
@@ -32,13 +33,15 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerAdmin {
 
     private final BrokerConnections connections;
-    private final Map<String, CompletableFuture<?>> lastProbes = new ConcurrentHashMap<>(); // by address
+
+    /** The last probe or patient request to each address. Only one is open at a time, on either connection. */
+    private final Map<String, CompletableFuture<RemotingCommand>> lastProbes = new ConcurrentHashMap<>();
 
     BrokerAdmin(BrokerConnections connections) {
         this.connections = connections;
     }
 
-    /** Completes if the broker answers on the connection for sends, with any code. Joins a probe that is still open. */
+    /** Completes if the broker answers with any code. Joins an open probe, or else uses the connection for sends. */
     CompletionStage<?> probe(Broker broker) {
         int code = broker.logEndRequest == LogEndRequest.RUNTIME_INFO
                 ? RequestCode.GET_BROKER_RUNTIME_INFO
@@ -54,9 +57,14 @@ public final class BrokerAdmin {
     /** Calls the master: see {@link AsyncRemotingClient#callPatiently}. Fails if the broker is too busy. */
     CompletionStage<RemotingCommand> askPatiently(Broker broker, int code, @Nullable CommandCustomHeader header) {
         String address = broker.address();
-        return connections
-                .pulls
-                .callPatiently(address, code, header)
+        Supplier<CompletionStage<RemotingCommand>> request =
+                () -> connections.pulls.callPatiently(address, code, header);
+        return lastProbes
+                .compute(
+                        address,
+                        (same, last) -> last == null
+                                ? request.get().toCompletableFuture()
+                                : last.handle((response, fault) -> request).thenCompose(Supplier::get))
                 .whenComplete((response, fault) -> {
                     if (fault != null && address.equals(broker.address())) {
                         connections.unavailable.failed(broker, fault);
@@ -161,6 +169,15 @@ public final class BrokerAdmin {
 
     private static long endOf(Map<String, String> runtimeInfo) {
         return Long.parseLong(runtimeInfo.getOrDefault(BrokerProgress.LOG_END, "-1"));
+    }
+
+    /** Whether no client may read a topic there, by the permission of the broker or of the topic. */
+    public CompletionStage<Boolean> forbidsPulls(Broker broker, String topic) {
+        CommandCustomHeader header = RequestHeaders.pull(topic, 0, PullFilter.ALL, 0, 1, 0);
+        return connections
+                .callMaster(connections.pulls, broker, RequestCode.PULL_MESSAGE, header)
+                .thenApply(
+                        response -> response.getCode() == ResponseCode.NO_PERMISSION && !AccessDenial.isIn(response));
     }
 
     public CompletionStage<Boolean> hasTopic(Broker broker, String topic) {

@@ -79,10 +79,11 @@ public final class Cluster implements AutoCloseable {
         return commitLogs.refreshMark(broker);
     }
 
-    /** Uses both connections to the broker, since either can be interrupted. */
+    /** Uses both connections to the broker, one after the other, since either can be interrupted. */
     private CompletionStage<?> probe(Broker broker) {
+        CompletionStage<?> answer = calls.admin().probe(broker);
         CompletionStage<Void> unused = commitLogs.refreshMark(broker);
-        return calls.admin().probe(broker);
+        return answer;
     }
 
     private void sendConnectionClosed(String address) {

@@ -2,9 +2,11 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -108,14 +110,26 @@ public final class KeyIndex {
     }
 
     public CompletionStage<Boolean> indexesKeys(Broker broker) {
+        return settings(broker).thenApply(settings -> "true".equals(settings.get("messageIndexEnable")));
+    }
+
+    /** The size of the files of the commit log, if the broker indexes whole files again after a crash; otherwise 0. */
+    public CompletionStage<Long> recoveredFileBytes(Broker broker) {
+        return settings(broker)
+                .thenApply(settings -> Stream.of("enableDLegerCommitLog", "enableAcceleratedRecovery")
+                                .anyMatch(name -> "true".equals(settings.get(name)))
+                        ? 0
+                        : Long.parseLong(settings.getOrDefault("mappedFileSizeCommitLog", "0")));
+    }
+
+    private CompletionStage<Map<String, String>> settings(Broker broker) {
         return connections
                 .callMaster(connections.sends, broker, RequestCode.GET_BROKER_CONFIG, null)
                 .thenApply(response -> {
                     if (!AsyncRemotingClient.isSuccess(response) || response.getBody() == null) {
                         throw AsyncRemotingClient.refusal("configuration of " + broker, response);
                     }
-                    return "true"
-                            .equals(BrokerFactsCalls.configuration(response).get("messageIndexEnable"));
+                    return BrokerFactsCalls.configuration(response);
                 });
     }
 }

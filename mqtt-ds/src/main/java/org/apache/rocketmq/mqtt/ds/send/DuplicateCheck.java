@@ -56,8 +56,8 @@ final class DuplicateCheck {
     private final Meters.Counter found;
     private final Map<Broker, KeyIndexState> indexes = new ConcurrentHashMap<>();
 
-    /** Whether a broker has kept an index of message keys since its start. */
-    private record KeyIndexState(long bootMillis, boolean kept) {}
+    /** Whether a broker has kept an index of message keys since its start. For the size see {@link IndexCoverage}. */
+    private record KeyIndexState(long bootMillis, boolean kept, long logFileBytes) {}
 
     /** @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request */
     DuplicateCheck(
@@ -159,9 +159,21 @@ final class DuplicateCheck {
                         .find(broker, topic, key)
                         .thenCompose(position -> position.isPresent()
                                 ? CompletableFuture.completedStage(position)
-                                : queue == null
-                                        ? requireNoTopic(broker, topic, key)
-                                        : indexOf(broker, progress).thenCompose(index -> scan(queue, key, index))));
+                                : findBeyondIndex(broker, topic, queue, key, progress)));
+    }
+
+    /** At a broker that nobody may read, the index has to do: waiting for it would stop messages to all others. */
+    private CompletionStage<Optional<Long>> findBeyondIndex(
+            Broker broker, String topic, @Nullable QueueAddress queue, String key, BrokerProgress progress) {
+        CompletionStage<Optional<Long>> position = queue == null
+                ? requireNoTopic(broker, topic, key)
+                : indexOf(broker, progress).thenCompose(index -> scan(queue, key, index));
+        return position.exceptionallyCompose(fault -> GatewayException.of(fault).isRemoteRefusal()
+                ? calls.admin()
+                        .forbidsPulls(broker, topic)
+                        .thenCompose(
+                                isClosed -> isClosed ? CompletableFuture.completedStage(Optional.empty()) : position)
+                : position);
     }
 
     /** Waits until the broker has read the sends of connections that had ended before its last answer. */
@@ -226,12 +238,15 @@ final class DuplicateCheck {
         }
         return calls.keys()
                 .indexesKeys(broker)
+                .thenCombine(
+                        calls.keys().recoveredFileBytes(broker),
+                        (kept, bytes) ->
+                                new KeyIndexState(progress.bootMillis(), kept && progress.bootMillis() > 0, bytes))
                 .exceptionally(fault -> {
                     LOG.warn("broker={} does not tell whether it indexes keys: {}", broker, fault.toString());
-                    return false;
+                    return new KeyIndexState(progress.bootMillis(), false, 0);
                 })
-                .thenApply(kept -> {
-                    KeyIndexState index = new KeyIndexState(progress.bootMillis(), kept && progress.bootMillis() > 0);
+                .thenApply(index -> {
                     if (!index.kept()) {
                         LOG.warn(
                                 "broker={} keeps no index of keys (expected: messageIndexEnable=true): duplicates are"
@@ -250,7 +265,12 @@ final class DuplicateCheck {
             return calls.maxOffset(queue)
                     .thenCompose(end -> scanner.find(queue, key, Math.max(0, end - MOST_SCANNED), end));
         }
-        return beforeStart.find(queue, key, index.bootMillis(), () -> offsetAtStart(queue, index.bootMillis()));
+        IndexCoverage coverage = new IndexCoverage(
+                calls::pullFromMaster,
+                (in, sought) -> calls.keys().find(in.broker(), in.topic(), sought),
+                index.logFileBytes());
+        return beforeStart.find(
+                queue, key, index.bootMillis(), coverage, () -> offsetAtStart(queue, index.bootMillis()));
     }
 
     private CompletionStage<Long> offsetAtStart(QueueAddress queue, long bootMillis) {

@@ -18,7 +18,8 @@ import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 
 /**
  * Finds keys among the last messages that a queue got before its broker started, which the broker's index lacks after a
- * crash. These messages never change, so they are read once, and a hash of each key is kept. Any thread.
+ * crash. These messages never change, so those that the index may lack are read once, and a hash of each key is kept.
+ * Any thread.
  */
 final class KeysBeforeStart {
 
@@ -26,6 +27,9 @@ final class KeysBeforeStart {
     static final int MOST_QUEUES = 256;
 
     private static final int MAX_MESSAGES_PER_PULL = 32;
+
+    /** A range of more messages is halved if the index may lack some: it may have all of one half. */
+    private static final int MOST_UNDIVIDED = 1_000;
 
     private final KeyScanner.Source source;
     private final KeyScanner scanner;
@@ -80,13 +84,13 @@ final class KeysBeforeStart {
     }
 
     /**
-     * The log position of the message with the key, if it is one of them.
+     * The log position of the message with the key, if it is one of them. May be empty if the index has it.
      *
      * @param end asks the broker for the offset after these messages
      */
     CompletionStage<Optional<Long>> find(
-            QueueAddress queue, String key, long bootMillis, Supplier<CompletionStage<Long>> end) {
-        return hashesOf(queue, bootMillis, end).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
+            QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
+        return hashesOf(queue, bootMillis, index, end).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
     }
 
     /** Reads each message with the same hash, since other keys can have it, too. */
@@ -101,7 +105,8 @@ final class KeysBeforeStart {
                         : find(queue, key, hashes, offset + 1));
     }
 
-    private CompletionStage<Hashes> hashesOf(QueueAddress queue, long bootMillis, Supplier<CompletionStage<Long>> end) {
+    private CompletionStage<Hashes> hashesOf(
+            QueueAddress queue, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
         Reading fresh = new Reading(bootMillis, queue.broker().logGeneration(), new CompletableFuture<>());
         synchronized (readings) {
             Reading known = readings.get(queue);
@@ -116,7 +121,7 @@ final class KeysBeforeStart {
         CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)
                 .thenCompose(Supplier::get)
                 .thenApply(Hashes::new)
-                .thenCompose(hashes -> read(queue, hashes, hashes.from))
+                .thenCompose(hashes -> readGaps(queue, index, hashes, hashes.from, hashes.to()))
                 .whenComplete((hashes, fault) -> {
                     if (fault == null) {
                         fresh.hashes().complete(hashes);
@@ -127,8 +132,25 @@ final class KeysBeforeStart {
         return fresh.hashes();
     }
 
-    private CompletionStage<Hashes> read(QueueAddress queue, Hashes hashes, long offset) {
-        if (offset >= hashes.to()) {
+    private CompletionStage<Hashes> readGaps(
+            QueueAddress queue, IndexCoverage index, Hashes hashes, long from, long to) {
+        if (to - from <= MAX_MESSAGES_PER_PULL) {
+            return read(queue, hashes, from, to);
+        }
+        return index.covers(queue, from, to).thenCompose(isIndexed -> {
+            if (isIndexed) {
+                return CompletableFuture.completedStage(hashes);
+            }
+            long middle = from + (to - from) / 2;
+            return to - from <= MOST_UNDIVIDED
+                    ? read(queue, hashes, from, to)
+                    : readGaps(queue, index, hashes, from, middle)
+                            .thenCompose(half -> readGaps(queue, index, hashes, middle, to));
+        });
+    }
+
+    private CompletionStage<Hashes> read(QueueAddress queue, Hashes hashes, long offset, long to) {
+        if (offset >= to) {
             return CompletableFuture.completedStage(hashes);
         }
         return source.pull(queue, PullFilter.ALL, offset, MAX_MESSAGES_PER_PULL).thenCompose(response -> {
@@ -139,7 +161,7 @@ final class KeysBeforeStart {
             if (response.next() <= offset) {
                 throw new GatewayException(Category.RETRY, "the broker does not return " + queue + " at " + offset);
             }
-            return read(queue, hashes, response.next());
+            return read(queue, hashes, response.next(), to);
         });
     }
 }

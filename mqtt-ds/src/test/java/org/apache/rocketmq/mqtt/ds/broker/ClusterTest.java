@@ -25,6 +25,8 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster of scripted servers. */
 final class ClusterTest {
@@ -185,6 +187,27 @@ final class ClusterTest {
         assertThat(done(cluster.commitLogs().refreshAll()).at("broker-a"))
                 .as("waits again after an answer")
                 .isEqualTo(901);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void hasOneOpenProbeOnBothConnections(boolean sendsFirst) throws Exception {
+        done(cluster.start(60_000));
+        Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
+        known.ignores(RequestCode.GET_BROKER_RUNTIME_INFO);
+        known.asked().clear();
+
+        if (!sendsFirst) {
+            CompletionStage<Void> unused = cluster.commitLogs().refreshMark(broker);
+            await().until(() -> !known.asked().isEmpty());
+        }
+        CompletionStage<?> unused = cluster.calls().admin().probe(broker);
+        done(cluster.commitLogs().refreshMark(broker));
+        await().until(() -> !known.asked().isEmpty());
+        assertThat(known.asked()).hasSize(1);
+
+        known.endsAt(900);
+        await().until(() -> done(cluster.commitLogs().refreshAll()).at("broker-a") == 900);
     }
 
     @Test

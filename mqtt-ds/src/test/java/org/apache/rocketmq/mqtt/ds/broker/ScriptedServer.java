@@ -258,7 +258,7 @@ public final class ScriptedServer implements AutoCloseable {
     /** As a broker: all its queues are empty. */
     public ScriptedServer hasEmptyQueues() {
         answers(RequestCode.QUERY_MESSAGE, request -> code(ResponseCode.QUERY_NOT_FOUND, "none"));
-        answers(RequestCode.GET_MAX_OFFSET, request -> withFields(ResponseCode.SUCCESS, Map.of("offset", "0")));
+        queuesEndAt(0);
         return answers(
                 RequestCode.PULL_MESSAGE,
                 request -> withFields(
@@ -272,6 +272,12 @@ public final class ScriptedServer implements AutoCloseable {
                                 "0",
                                 "maxOffset",
                                 "0")));
+    }
+
+    public ScriptedServer queuesEndAt(long offset) {
+        return answers(
+                RequestCode.GET_MAX_OFFSET,
+                request -> withFields(ResponseCode.SUCCESS, Map.of("offset", Long.toString(offset))));
     }
 
     /** As a broker: no search finds a key. The last message in its index is at this offset of the commit log. */

@@ -156,6 +156,30 @@ final class DuplicateCheckTest {
     }
 
     @Test
+    void usesOnlyTheIndexOfABrokerThatNobodyMayRead() throws Exception {
+        Broker broker = brokerWithoutMessages();
+        server.hasEmptyQueues()
+                .answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
+                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, ""));
+        assertThatThrownBy(() -> check(broker)).hasMessageContaining("queues of parent are unknown");
+
+        refusesPulls("User:gateway has no permission to access Topic:parent");
+        assertThatThrownBy(() -> check(broker)).hasMessageContaining("queues of parent are unknown");
+
+        refusesPulls("the broker[127.0.0.1] pulling message is forbidden");
+        assertThat(check(broker)).isEmpty();
+
+        refusesPulls("the topic[parent] pulling message is forbidden").queuesEndAt(5);
+        assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
+                .isEmpty();
+    }
+
+    private ScriptedServer refusesPulls(String remark) {
+        return server.answers(
+                RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, remark));
+    }
+
+    @Test
     void waitsForABrokerThatIsAwayUntilItIsRemoved() throws Exception {
         Broker broker = brokerWithoutMessages();
         Brokers.remove(broker);

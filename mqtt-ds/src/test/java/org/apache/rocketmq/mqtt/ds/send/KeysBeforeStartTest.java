@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -27,6 +28,8 @@ final class KeysBeforeStartTest {
     private final List<Long> pulls = new ArrayList<>();
     private final KeysBeforeStart keys = new KeysBeforeStart(this::pull, new KeyScanner(this::pull));
     private boolean fails;
+    private long logFileBytes;
+    private LongPredicate isIndexed = offset -> false;
 
     @Test
     void readsTheMessagesOnceForEachStartOfTheBroker() {
@@ -36,6 +39,26 @@ final class KeysBeforeStartTest {
 
         stored.add("new");
         assertThat(find(queue, "new", 2)).isCompletedWithValue(Optional.of(100L));
+    }
+
+    @Test
+    void readsOnlyTwoMessagesIfTheIndexIsComplete() {
+        logFileBytes = 1_000;
+        isIndexed = offset -> true;
+
+        assertThat(find(queue, "new", 1)).isCompletedWithValue(Optional.empty());
+        assertThat(pulls).containsExactly(99L, 0L);
+    }
+
+    @Test
+    void readsWhatACrashLeftOutOfTheIndex() {
+        IntStream.range(100, 16_000).forEach(i -> stored.add("k" + i));
+        logFileBytes = 9_500;
+        isIndexed = offset -> offset < 9_200 || offset >= logFileBytes;
+
+        assertThat(find(queue, "k9200", 1)).isCompletedWithValue(Optional.of(9_200L));
+        assertThat(find(queue, "k9499", 1)).isCompletedWithValue(Optional.of(9_499L));
+        assertThat(pulls).as("all messages would need 500").hasSizeLessThan(60);
     }
 
     @Test
@@ -78,8 +101,14 @@ final class KeysBeforeStartTest {
     }
 
     private CompletableFuture<Optional<Long>> find(QueueAddress in, String key, long bootMillis) {
-        return keys.find(in, key, bootMillis, () -> CompletableFuture.completedStage((long) stored.size()))
+        IndexCoverage index = new IndexCoverage(this::pull, this::findInIndex, logFileBytes);
+        return keys.find(in, key, bootMillis, index, () -> CompletableFuture.completedStage((long) stored.size()))
                 .toCompletableFuture();
+    }
+
+    private CompletionStage<Optional<Long>> findInIndex(QueueAddress in, String key) {
+        return CompletableFuture.completedStage(
+                Optional.of((long) stored.indexOf(key)).filter(isIndexed::test));
     }
 
     /** Like a broker without a filter for properties. The offsets in queue and log are equal. */

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+
+/**
+ * Tells from two messages whether the index of keys has all those between them. After a crash, a broker drops the end of
+ * its index, and indexes again from the start of a file of the commit log. So no gap lies inside one such file.
+ *
+ * @param logFileBytes the size of these files; 0 if a gap can end anywhere
+ */
+record IndexCoverage(KeyScanner.Source source, Index index, long logFileBytes) {
+
+    /** The log position of a message by its key, if the index has it. */
+    interface Index {
+        CompletionStage<Optional<Long>> find(QueueAddress queue, String key);
+    }
+
+    /** Whether the index has all messages at offsets from {@code from} to before {@code to}; false if in doubt. */
+    CompletionStage<Boolean> covers(QueueAddress queue, long from, long to) {
+        if (logFileBytes == 0) {
+            return CompletableFuture.completedStage(false);
+        }
+        return fileIfIndexed(queue, to - 1)
+                .thenCompose(file -> file.isEmpty()
+                        ? CompletableFuture.completedStage(false)
+                        : fileIfIndexed(queue, from).thenApply(file::equals));
+    }
+
+    /** The number of the log file with a message; empty if the index lacks the message. */
+    private CompletionStage<Optional<Long>> fileIfIndexed(QueueAddress queue, long offset) {
+        return source.pull(queue, PullFilter.ALL, offset, 1).thenCompose(response -> {
+            MessageExt message =
+                    response.messages().isEmpty() ? null : response.messages().get(0);
+            String key = message == null ? null : MessageCodec.uniqueKey(message);
+            if (message == null || key == null || message.getQueueOffset() != offset) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            long inLog = message.getCommitLogOffset();
+            return index.find(queue, key)
+                    .thenApply(found -> found.filter(
+                                    position -> position == queue.broker().positionOf(inLog))
+                            .map(position -> inLog / logFileBytes));
+        });
+    }
+}
