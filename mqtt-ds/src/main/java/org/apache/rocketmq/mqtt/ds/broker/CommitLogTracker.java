@@ -133,7 +133,7 @@ public final class CommitLogTracker {
     /**
      * Like {@link #refresh}, with cheap requests if the broker knows them.
      *
-     * @param topic one that the gateway may send to and read
+     * @param topic one that the gateway may send to
      */
     public CompletionStage<Void> refreshProgress(Broker broker, String topic) {
         return masterOf(broker).progress().run(topic);

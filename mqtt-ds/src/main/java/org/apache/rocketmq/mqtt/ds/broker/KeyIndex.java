@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -25,10 +26,10 @@ public final class KeyIndex {
     /** Brokers return at most as many by default. */
     private static final int MAX_LATEST = 64;
 
-    /** The answer to any search tells where the index ends. */
-    private static final String NO_KEY = "-";
-
     private final BrokerConnections connections;
+    private final Map<Broker, Sample> samples = new ConcurrentHashMap<>();
+
+    private record Sample(String topic, String key, int bodyBytes) {}
 
     KeyIndex(BrokerConnections connections) {
         this.connections = connections;
@@ -46,15 +47,35 @@ public final class KeyIndex {
                 .thenApply(response -> positionOf(broker, topic, key, response));
     }
 
-    /** The commit-log offset of the last message in the index, of any topic; 0 if there is none. */
-    CompletionStage<Long> lastIndexed(Broker broker, String topic) {
+    /** A message with this UNIQ_KEY was stored. Keeps a small one for {@link #lastIndexed}, whose answer contains it. */
+    public void stored(Broker broker, String topic, String key, int bodyBytes) {
+        Sample known = samples.get(broker);
+        if (known == null || bodyBytes < known.bodyBytes() / 2) {
+            samples.put(broker, new Sample(topic, key, bodyBytes));
+        }
+    }
+
+    /**
+     * The commit-log offset of the last message in the index, of any topic; 0 if it is not known. A broker tells it only
+     * with a message that it has found, so this searches for one that this gateway has {@link #stored}.
+     */
+    CompletionStage<Long> lastIndexed(Broker broker) {
+        Sample sample = samples.get(broker);
+        if (sample == null) {
+            return CompletableFuture.completedStage(0L);
+        }
         return connections
-                .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, query(topic, NO_KEY))
-                .thenApply(response -> switch (response.getCode()) {
-                    case ResponseCode.SUCCESS, ResponseCode.QUERY_NOT_FOUND ->
-                        BrokerCalls.header(response, QueryMessageResponseHeader.class)
-                                .getIndexLastUpdatePhyoffset();
-                    default -> throw AsyncRemotingClient.refusal("end of the index of " + broker, response);
+                .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, query(sample.topic(), sample.key()))
+                .thenApply(response -> {
+                    if (response.getCode() == ResponseCode.SYSTEM_BUSY) {
+                        throw AsyncRemotingClient.refusal("end of the index of " + broker, response);
+                    }
+                    if (!AsyncRemotingClient.isSuccess(response)) { // it has expired, or is not indexed
+                        samples.remove(broker, sample);
+                        return 0L;
+                    }
+                    return BrokerCalls.header(response, QueryMessageResponseHeader.class)
+                            .getIndexLastUpdatePhyoffset();
                 });
     }
 

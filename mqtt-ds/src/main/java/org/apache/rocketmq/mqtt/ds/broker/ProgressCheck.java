@@ -102,11 +102,11 @@ final class ProgressCheck {
             return CompletableFuture.completedStage(end);
         }
         return calls.keys()
-                .lastIndexed(broker, topic)
+                .lastIndexed(broker)
                 .thenCompose(last -> last >= end
                         ? CompletableFuture.completedStage(end)
                         : last == 0
-                                ? CompletableFuture.completedStage(UNKNOWN) // also said of an empty index
+                                ? CompletableFuture.completedStage(UNKNOWN)
                                 : withMessageAt(last, message -> upTo(last + message.getStoreSize(), end)));
     }
 

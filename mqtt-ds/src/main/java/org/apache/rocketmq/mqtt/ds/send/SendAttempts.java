@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
@@ -210,6 +211,10 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     countIfElsewhere(home.broker());
                     context.rules().stored(message.properties, sent.properties());
                     context.log().stored(home.broker(), response);
+                    String uniqueKey = sent.properties().get(MessageProperties.UNIQUE_KEY);
+                    if (uniqueKey != null) {
+                        context.calls().keys().stored(home.broker(), home.topic(), uniqueKey, message.body.length);
+                    }
                     Stored stored = new Stored(home.broker(), response.position(), home, response.queueOffset());
                     boolean isAtSlave = response.result() == SendResult.STORED
                             && home.broker().capabilities().waitsForSlave();

@@ -280,17 +280,18 @@ public final class ScriptedServer implements AutoCloseable {
                 request -> withFields(ResponseCode.SUCCESS, Map.of("offset", Long.toString(offset))));
     }
 
-    /** As a broker: no search finds a key. The last message in its index is at this offset of the commit log. */
-    public ScriptedServer indexedLast(long commitLogOffset) {
-        return answers(
-                RequestCode.QUERY_MESSAGE,
-                request -> withFields(
-                        ResponseCode.QUERY_NOT_FOUND,
-                        Map.of(
-                                "indexLastUpdatePhyoffset",
-                                Long.toString(commitLogOffset),
-                                "indexLastUpdateTimestamp",
-                                "1")));
+    /** As a broker: a search finds only this key. Only then it tells where the last message in its index is. */
+    public ScriptedServer indexes(String key, long lastCommitLogOffset) {
+        return answers(RequestCode.QUERY_MESSAGE, request -> {
+            boolean isFound = key.equals(request.getExtFields().get("key"));
+            return withFields(
+                    isFound ? ResponseCode.SUCCESS : ResponseCode.QUERY_NOT_FOUND,
+                    Map.of(
+                            "indexLastUpdatePhyoffset",
+                            Long.toString(isFound ? lastCommitLogOffset : 0),
+                            "indexLastUpdateTimestamp",
+                            "0"));
+        });
     }
 
     /** As a broker: its commit log consists of messages of one size with these keys. An empty one stands for none. */

@@ -103,7 +103,7 @@ final class DuplicateCheckTest {
     @Test
     void doesNotAskRocketMq5ForItsRuntimeInfo() throws Exception {
         Broker broker = brokerOfVersion5();
-        server.hasLog(200, "a", "b", "c").indexedLast(400);
+        server.hasLog(200, "a", "b", "c").indexes("a", 400);
 
         assertThat(check(broker)).isEmpty();
         assertThat(server.asked())
@@ -114,7 +114,7 @@ final class DuplicateCheckTest {
     @Test
     void knowsHowFarTheIndexIsBehind() throws Exception {
         Broker broker = brokerOfVersion5();
-        server.hasLog(200, "a", "b", "c").indexedLast(200);
+        server.hasLog(200, "a", "b", "c").indexes("a", 200);
 
         await().untilAsserted(() -> {
             done(cluster.commitLogs().refreshProgress(broker, "parent"));
@@ -136,9 +136,21 @@ final class DuplicateCheckTest {
     @Test
     void asksForTheRuntimeInfoOnceIfTheLogEndsWithAMessageWithoutAKey() throws Exception {
         Broker broker = brokerOfVersion5();
-        reportsVersion5(600).hasLog(200, "a", "b", "").indexedLast(200);
+        reportsVersion5(600).hasLog(200, "a", "b", "").indexes("a", 200);
 
         assertThat(check(broker)).isEmpty();
+        assertThat(check(broker)).isEmpty();
+        assertThat(server.asked()).containsOnlyOnce(RequestCode.GET_BROKER_RUNTIME_INFO);
+    }
+
+    @Test
+    void asksForTheRuntimeInfoOnceIfItsOwnMessageHasExpired() throws Exception {
+        Broker broker = brokerOfVersion5();
+        reportsVersion5(400).hasLog(200, "a", "b").indexes("b", 200);
+        assertThat(check(broker)).isEmpty();
+
+        cluster.calls().keys().stored(broker, "parent", "c", 1);
+        server.hasLog(200, "a", "b", "c").indexes("c", 400);
         assertThat(check(broker)).isEmpty();
         assertThat(server.asked()).containsOnlyOnce(RequestCode.GET_BROKER_RUNTIME_INFO);
     }
@@ -202,6 +214,7 @@ final class DuplicateCheckTest {
                         RequestCode.RECALL_MESSAGE,
                         request -> ScriptedServer.code(ResponseCode.ILLEGAL_OPERATION, "recall handle is invalid"));
         Broker broker = start();
+        cluster.calls().keys().stored(broker, "parent", "a", 1);
         server.asked().clear();
         return broker;
     }
