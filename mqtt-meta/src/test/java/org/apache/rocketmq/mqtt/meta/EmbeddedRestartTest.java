@@ -155,6 +155,28 @@ final class EmbeddedRestartTest {
         check(MetaSettings.alone(after).with(Embedded.NO_GRACE));
     }
 
+    /** A member is in this state if it is killed after it has stored a snapshot of the leader, or of its repair. */
+    @Test
+    void continuesAfterASnapshotThatIsAheadOfTheLog() throws IOException, InterruptedException {
+        Path log;
+        byte[] beginning;
+        try (Embedded embedded = Embedded.start(after)) {
+            log = LogDamage.files(after).get(0);
+            beginning = Files.readAllBytes(log);
+            write(embedded.metadata);
+        }
+        Files.write(log, beginning);
+        Embedded repaired = Embedded.start(after);
+        repaired.close();
+        for (Path file : LogDamage.files(after)) {
+            Files.delete(file);
+        }
+        delete(after.resolve("state"), "");
+        Files.write(log, beginning);
+
+        check(MetaSettings.alone(after).with(Embedded.NO_GRACE));
+    }
+
     @Test
     void refusesToStartIfADamagedEntryIsNotInTheTables() throws IOException, InterruptedException {
         try (Embedded embedded = Embedded.start(after)) {

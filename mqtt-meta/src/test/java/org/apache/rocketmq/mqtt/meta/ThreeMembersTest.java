@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,6 +244,39 @@ final class ThreeMembersTest {
                 .singleElement(STRING)
                 .containsPattern("log entry \\d+ is damaged")
                 .contains(file.toString(), "check the disk");
+        assertSameChecksums();
+        load.checkEachTookPlaceOnce();
+    }
+
+    /** With its old log, it could elect a member that lacks acknowledged entries. */
+    @Test
+    @Tag(NO_SNAPSHOTS)
+    void memberThatWasRestoredAloneDoesNotVoteAndJoinsAgain() throws IOException, InterruptedException {
+        Load load = new Load(cluster.node("node-1"));
+        String restored = followers().get(0);
+        Path folder = cluster.directoryOf(restored);
+        try (MemberFiles backup = MemberFiles.open(folder)) {
+            for (int i = 0; i < 3; i++) {
+                load.run(20);
+                awaitCaughtUp(restored);
+            }
+            cluster.stop(restored);
+            cluster.wipe(restored);
+            for (Map.Entry<Path, InputStream> file : backup.contents().entrySet()) {
+                Path copy = folder.resolve(file.getKey());
+                Files.createDirectories(copy.getParent());
+                Files.copy(file.getValue(), copy);
+            }
+        }
+        String leader = cluster.awaitLeader();
+        cluster.stop(leader);
+
+        cluster.start(restored);
+
+        assertThat(cluster.member(restored).problems()).singleElement(STRING).contains("an old copy");
+        awaitObstacle(restored, "must not vote");
+        cluster.start(leader);
+        cluster.awaitAllReady();
         assertSameChecksums();
         load.checkEachTookPlaceOnce();
     }

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks before the Raft library starts that the log of a member is intact and reaches as far as its tables. A member
- * of a group whose log has lost entries must not vote, so it sets its files aside and joins again. A single member
- * replaces the log by a snapshot of its tables, if no entry is lost that way.
+ * Checks before the Raft library starts that the log of a member is intact, and reaches as far as its tables and as the
+ * other members remember. A member of a group whose log has lost entries must not vote, so it sets its files aside and
+ * joins again. A single member replaces the log by a snapshot of its tables, if no entry is lost that way.
  */
 final class FolderCheck {
 
@@ -24,13 +24,18 @@ final class FolderCheck {
     private final Path directory;
     private final String self;
     private final GroupFile group;
+    private final long committed;
     private final RaftLogFolder log;
     private final SnapshotStorage snapshots = new SnapshotStorage(1);
 
-    FolderCheck(Path directory, String self, GroupFile group) {
+    private long lastInLog = -1;
+
+    /** @param committed last entry that this member has reported as committed to the others; -1 if none is known */
+    FolderCheck(Path directory, String self, GroupFile group, long committed) {
         this.directory = directory;
         this.self = self;
         this.group = group;
+        this.committed = committed;
         this.log = RaftLogFolder.of(directory, group.id());
     }
 
@@ -39,7 +44,8 @@ final class FolderCheck {
      * @throws IOException also if a single member has lost an entry
      */
     boolean passes() throws IOException {
-        if (!Files.exists(directory.resolve("state"))
+        if (committed < 0
+                && !Files.exists(directory.resolve("state"))
                 && log.segments().isEmpty()
                 && !group.first().isEmpty()) {
             return true;
@@ -52,11 +58,12 @@ final class FolderCheck {
             live.open(snapshots);
             Optional<String> found = findFault(live.state());
             if (found.isEmpty()) {
+                deleteLogBehindSnapshot();
                 return true;
             }
             fault = found.get();
             members = log.latestConfiguration().map(RaftMembers::everyName).orElse(group.first());
-            if (members.equals(List.of(self))) {
+            if (committed < 0 && members.equals(List.of(self))) {
                 repair(live.state(), fault);
                 return true;
             }
@@ -75,7 +82,8 @@ final class FolderCheck {
                 termInLog.set(entry.getTerm());
             }
         });
-        long last = Math.max(scan.lastIndex(), snapshots.latestIndex());
+        lastInLog = scan.lastIndex();
+        long last = Math.max(lastInLog, snapshots.latestIndex());
         if (scan.damage().isPresent()) {
             return scan.damage().map(LogScan.Damage::text);
         } else if (applied > last) {
@@ -84,10 +92,22 @@ final class FolderCheck {
         } else if (termInLog.get() != state.appliedTerm()) {
             return Optional.of("the tables in " + directory + " have entry " + applied + " of term "
                     + state.appliedTerm() + ", but the log has one of term " + termInLog);
+        } else if (committed > last) {
+            return Optional.of(directory + " is an old copy: its log ends at entry " + last
+                    + ", but this member has confirmed entry " + committed + " to the others");
         } else if (last < 0 && group.first().isEmpty()) {
             return Optional.of("the log in " + directory + " is empty");
         }
         return Optional.empty();
+    }
+
+    /** A kill right after a snapshot was stored leaves such a log. The library could never append to it again. */
+    private void deleteLogBehindSnapshot() throws IOException {
+        if (lastInLog < snapshots.latestIndex()) {
+            for (Path segment : log.segments()) {
+                Files.delete(segment);
+            }
+        }
     }
 
     /** A single member commits each entry of its log, so the intact ones after the tables can be applied. */

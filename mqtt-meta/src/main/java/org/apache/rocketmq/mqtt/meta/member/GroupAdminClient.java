@@ -14,11 +14,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -63,8 +65,10 @@ public final class GroupAdminClient {
      * @param members addresses of the members that this member knows; empty until it has heard from the leader
      * @param lastIndex last entry of its log or of its snapshot; -1 if there is none
      * @param leader address of the leader that this member knows; empty if there is none
+     * @param committed by address, the highest commit index that this member has heard of since its start
      */
-    public record GroupInfo(RaftGroupId id, List<String> members, long lastIndex, String leader) {
+    public record GroupInfo(
+            RaftGroupId id, List<String> members, long lastIndex, String leader, Map<String, Long> committed) {
         boolean hasLog() {
             return lastIndex >= 0;
         }
@@ -102,7 +106,10 @@ public final class GroupAdminClient {
                         log.hasLastSnapshot() ? log.getLastSnapshot().getIndex() : -1),
                 role.getRole() == RaftPeerRole.LEADER
                         ? address
-                        : role.getFollowerInfo().getLeaderInfo().getId().getAddress());
+                        : role.getFollowerInfo().getLeaderInfo().getId().getAddress(),
+                info.getCommitInfos().stream()
+                        .collect(Collectors.toMap(
+                                each -> each.getServer().getAddress(), CommitInfoProto::getCommitIndex, Math::max)));
     }
 
     /** Asks several members at the same time. The result contains those that answer in time and belong to a group. */

@@ -51,8 +51,8 @@ final class GroupFinder {
     }
 
     /**
-     * Determines the group from the folder, and checks the log. A changed address list without a change of the group is refused, because it
-     * could split the group into two. Asks other members only if the list has changed.
+     * Determines the group from the folder, and checks the log, also against what the running members know of it. A
+     * changed address list without a change of the group is refused, because it could split the group into two.
      *
      * @return empty if the folder is empty and the other members must be asked for their group
      * @throws GatewayException FATAL if the folder and the configuration do not match
@@ -61,7 +61,12 @@ final class GroupFinder {
         Optional<GroupFile> found = read();
         if (found.isPresent()) {
             found.get().save(directory);
-            if (!new FolderCheck(directory, self, found.get()).passes()) {
+            if (!new FolderCheck(
+                            directory,
+                            self,
+                            found.get(),
+                            committedIndex(found.get().id()))
+                    .passes()) {
                 found = Optional.empty();
             }
         }
@@ -70,6 +75,15 @@ final class GroupFinder {
             joining = JoinFile.load(directory).orElse(null);
         }
         return found;
+    }
+
+    /** The last entry that this member had committed before its start, as far as the others know; -1 if none. */
+    private long committedIndex(RaftGroupId id) {
+        return groupAdmin.askAll(others()).values().stream()
+                .filter(group -> group.id().equals(id))
+                .mapToLong(group -> group.committed().getOrDefault(self, -1L))
+                .max()
+                .orElse(-1);
     }
 
     /** How far this member had come with joining before its start; null if it had not begun. */
