@@ -243,7 +243,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: The metadata does not answer
-          description: '{{ $labels.instance }} repeated {{ $value | humanize }} changes in 2 minutes.'
+          description: '{{ $labels.instance }} repeated {{ $value | humanize }} changes in 2 minutes. Most members must run, and one with a new disk does not count: start them.'
           help: docs/operation.md#alerts
 
       - alert: MqttMemberNotReady

@@ -18,19 +18,22 @@ import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
 record GatewayPages(
         GatewayState stage, DurableState durable, DataServer dataServer, Peers peers, MetadataQueries queries) {
 
-    /** Also names the problems of brokers, unless there is a more important reason. */
+    /** Also names the problems of the metadata, and those of brokers unless there is a more important reason. */
     Readiness readiness() {
         Readiness own = ownReadiness();
-        String problems = Stream.concat(
+        List<String> ofMetadata = durable.metadata().problems();
+        String problems = Stream.of(
                         dataServer.problems().stream().map(BrokerProblem::text),
                         dataServer.findings().stream()
                                 .filter(finding -> finding.severity() != Severity.ADVICE)
-                                .map(Finding::text))
+                                .map(Finding::text),
+                        ofMetadata.stream())
+                .flatMap(texts -> texts)
                 .collect(Collectors.joining("; "));
-        return own.ready() ? brokerReadiness().naming(problems) : own;
+        return own.ready() ? brokerReadiness().naming(problems) : own.naming(String.join("; ", ofMetadata));
     }
 
-    /** The same without the problems of brokers. */
+    /** The same without the problems. */
     Readiness shortReadiness() {
         Readiness own = ownReadiness();
         return own.ready() ? brokerReadiness() : own;

@@ -23,6 +23,7 @@ record SelfReport(
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
         List<BrokerProblem> problems = dataServer.problems();
+        List<String> ofMetadata = pages.durable().metadata().problems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
@@ -41,13 +42,14 @@ record SelfReport(
                 Stream.of(
                                 problems.stream().map(BrokerProblem::text),
                                 dataServer.findings().stream().map(Finding::text),
-                                pages.durable().metadata().problems().stream())
+                                ofMetadata.stream())
                         .flatMap(texts -> texts)
                         .toList(),
                 problems.stream()
                         .map(problem -> new GatewayReport.BrokerProblem(
                                 problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
+                ofMetadata,
                 meters.totals());
     }
 }

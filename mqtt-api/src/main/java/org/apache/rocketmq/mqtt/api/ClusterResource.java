@@ -148,7 +148,7 @@ final class ClusterResource {
                 problems.add(new Trouble("error", "outage", gateway.outage(), gateway.name()));
             }
             if (gateway.problems() != null) {
-                gateway.problems().forEach(text -> problems.add(ofBroker(text, gateway)));
+                gateway.problems().forEach(text -> problems.add(trouble(text, gateway)));
             }
         }
         problems.sort(Comparator.comparing(Trouble::severity)); // "error" is before "warning"
@@ -162,7 +162,10 @@ final class ClusterResource {
                 reports.unreached);
     }
 
-    private static Trouble ofBroker(String text, GatewayReport gateway) {
+    private static Trouble trouble(String text, GatewayReport gateway) {
+        if (gateway.metadataProblems() != null && gateway.metadataProblems().contains(text)) {
+            return new Trouble("warning", "members", text, gateway.name());
+        }
         return Stream.ofNullable(gateway.brokerProblems())
                 .flatMap(List::stream)
                 .filter(problem -> problem.text().equals(text))

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param outage why clients cannot publish now; null if they can
  * @param problems what an operator should correct
  * @param brokerProblems those of the problems that have a known cause; null from gateways of older releases
+ * @param metadataProblems those of the problems that concern the metadata; null from gateways of older releases
  * @param counters totals since the start, by the name of the metric
  */
 public record GatewayReport(
@@ -30,6 +31,7 @@ public record GatewayReport(
         @Nullable String outage,
         @Nullable List<String> problems,
         @Nullable List<BrokerProblem> brokerProblems,
+        @Nullable List<String> metadataProblems,
         @Nullable Map<String, Double> counters) {
 
     /** @param cause for programs, which may translate it: see openapi.json */
@@ -53,7 +55,20 @@ public record GatewayReport(
             @Nullable String outage,
             @Nullable List<String> problems,
             @Nullable Map<String, Double> counters) {
-        this(name, host, state, reason, version, startedAt, addresses, connections, outage, problems, null, counters);
+        this(
+                name,
+                host,
+                state,
+                reason,
+                version,
+                startedAt,
+                addresses,
+                connections,
+                outage,
+                problems,
+                null,
+                null,
+                counters);
     }
 
     public static GatewayReport unreached(String name, String reason) {
@@ -76,6 +91,7 @@ public record GatewayReport(
                 outage,
                 problems,
                 brokerProblems,
+                metadataProblems,
                 counters);
     }
 }

@@ -175,6 +175,16 @@ final class ClientsTest extends TwoGateways {
     }
 
     @Test
+    void problemOfTheMetadataIsNotBlamedOnABroker() throws Exception {
+        two.problems = List.of("a member differs", "a broker is slow");
+        two.metadataProblems = List.of("a member differs");
+
+        assertThat(get("/overview", "Overview").getAsJsonArray("problems").asList())
+                .map(problem -> problem.getAsJsonObject().get("kind").getAsString())
+                .containsExactly("members", "broker");
+    }
+
+    @Test
     void drainsAnotherGateway() throws Exception {
         checked(one.send("PUT", "/gateways/two/draining", ""), "Gateway");
 

@@ -60,6 +60,8 @@ final class TestGateway implements AutoCloseable {
 
     volatile List<GatewayReport.BrokerProblem> brokerProblems = List.of();
 
+    volatile List<String> metadataProblems = List.of();
+
     final History history = new History(Authorizer.OPEN, System::currentTimeMillis);
     final Traces traces;
     final Api api;
@@ -117,6 +119,7 @@ final class TestGateway implements AutoCloseable {
                         outage,
                         problems,
                         brokerProblems,
+                        metadataProblems,
                         Map.of("mqtt_publish_in_total", 7.0)),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,

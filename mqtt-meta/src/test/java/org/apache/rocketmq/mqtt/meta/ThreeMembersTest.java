@@ -210,6 +210,7 @@ final class ThreeMembersTest {
             cluster.stop(a);
 
             awaitObstacle(c, "no leader");
+            awaitProblem(node, "most members must run");
             assertThat(retained(b)).isLessThan(20);
             assertThat(cluster.leader()).isEmpty();
             assertThat(cluster.member(b).isReady()).isFalse();

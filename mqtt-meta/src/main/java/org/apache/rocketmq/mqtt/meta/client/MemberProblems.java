@@ -11,6 +11,9 @@ final class MemberProblems {
     /** Longer than a restart of a member. */
     private static final long SILENT_MILLIS = 30_000;
 
+    static final String NO_LEADER = "no leader of the metadata answers: most members must run, and one with a new disk "
+            + "does not count. Start them, and see meta.sh status on their hosts";
+
     private MemberProblems() {}
 
     /** Each text has the cause and the remedy. */

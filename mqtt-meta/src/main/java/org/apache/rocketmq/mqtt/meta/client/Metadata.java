@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -180,7 +181,11 @@ public final class Metadata implements AutoCloseable {
 
     /** What is wrong with the members, for operators. Each text has the cause and the remedy. */
     public List<String> problems() {
-        return member == null ? MemberProblems.of(transport.members()) : member.problems();
+        if (member != null) {
+            return member.problems();
+        }
+        List<Answer.Member> members = transport.members();
+        return members.isEmpty() && !isReady() ? List.of(MemberProblems.NO_LEADER) : MemberProblems.of(members);
     }
 
     /** Counts the sessions, messages, routes and nodes of the cluster. */

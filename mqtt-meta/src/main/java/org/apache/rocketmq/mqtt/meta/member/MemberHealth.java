@@ -44,7 +44,7 @@ final class MemberHealth {
                             : "stopped by a fault: see the log");
         }
         if (info.getLeaderId() == null || (info.isLeader() && leadership.leadsForMillis() < 0)) {
-            return Optional.of("no leader: too few members run");
+            return Optional.of("no leader: too few members run; start most of " + String.join(",", members));
         }
         if (!hadCaughtUp && !catchesUpNow(division)) {
             return Optional.of("behind the leader: it has reached entry " + info.getLastAppliedIndex()
