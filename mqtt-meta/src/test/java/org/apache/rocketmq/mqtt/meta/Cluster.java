@@ -30,10 +30,10 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** Three members on the loopback interface, and nodes that connect to them. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
 
     /** The resource lock of tests with several members, which must not run in parallel. */
-    static final String OF_MEMBERS = "a cluster of members";
+    public static final String OF_MEMBERS = "a cluster of members";
 
     private static final int FIRST_PORT = 32_000;
     private static final int PORTS = 768;
@@ -78,7 +78,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** The system never chooses these ports itself, so that no other test gets one while its member is down. */
-    static synchronized List<String> freeAddresses(int count) throws IOException {
+    public static synchronized List<String> freeAddresses(int count) throws IOException {
         List<String> free = new ArrayList<>();
         for (int tried = 0; free.size() < count; tried++) {
             int port = FIRST_PORT + nextPort++ % PORTS;

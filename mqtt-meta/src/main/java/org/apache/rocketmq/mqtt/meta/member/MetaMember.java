@@ -66,6 +66,7 @@ public final class MetaMember implements AutoCloseable {
     private final MetaSettings settings;
     private final ThreadScheduler scheduler = new ThreadScheduler("mqtt-meta-member");
     private final Leadership leadership = new Leadership();
+    private final CommitReports commitReports = new CommitReports();
     private final SystemTimes times;
     private final MetaStateMachine machine;
     private final RaftPeerId id;
@@ -116,7 +117,7 @@ public final class MetaMember implements AutoCloseable {
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(RaftSetup.of(settings))
-                .setParameters(RaftSetup.tls(identity))
+                .setParameters(commitReports.addTo(RaftSetup.tls(identity)))
                 .setStateMachine(machine);
         if (record.isPresent()) {
             this.group = record.get().id();
@@ -208,6 +209,7 @@ public final class MetaMember implements AutoCloseable {
     }
 
     private void watch(RaftServer.Division division) {
+        commitReports.begin(division);
         machine.describeMembers(() -> health.members(division));
         audit.begin(division, this::handOver);
     }
