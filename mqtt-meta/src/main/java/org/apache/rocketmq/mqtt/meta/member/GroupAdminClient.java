@@ -11,6 +11,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -145,17 +147,19 @@ public final class GroupAdminClient {
     /** Also includes members without a group. {@code restPatience} is the time for the others after a first answer. */
     Map<String, Optional<GroupInfo>> askAll(Collection<String> addresses, Duration restPatience) {
         Map<String, Optional<GroupInfo>> answers = new ConcurrentHashMap<>();
-        List<Thread> threads = addresses.stream()
-                .map(address -> DaemonThreads.named("mqtt-meta-inquiry").newThread(() -> ask(address, answers)))
-                .toList();
-        threads.forEach(Thread::start);
-        long rest = patience.toMillis();
+        BlockingQueue<Boolean> ends = new ArrayBlockingQueue<>(addresses.size() + 1);
+        for (String address : addresses) {
+            DaemonThreads.named("mqtt-meta-inquiry")
+                    .newThread(() -> ends.add(ask(address, answers)))
+                    .start();
+        }
+        long rest = patience.toNanos();
         try {
-            for (Thread thread : threads) {
+            for (int open = addresses.size(); open > 0; open--) {
                 long begin = System.nanoTime();
-                thread.join(Math.max(1, rest));
-                rest -= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-                rest = answers.isEmpty() ? rest : Math.min(rest, restPatience.toMillis());
+                Boolean hasAnswered = ends.poll(rest, TimeUnit.NANOSECONDS);
+                rest -= System.nanoTime() - begin;
+                rest = Boolean.TRUE.equals(hasAnswered) ? Math.min(rest, restPatience.toNanos()) : rest;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -163,11 +167,13 @@ public final class GroupAdminClient {
         return Map.copyOf(answers);
     }
 
-    private void ask(String address, Map<String, Optional<GroupInfo>> answers) {
+    private boolean ask(String address, Map<String, Optional<GroupInfo>> answers) {
         try {
             answers.put(address, ask(address));
+            return true;
         } catch (IOException e) {
             LOG.debug("no answer about the group of member={}", address, e);
+            return false;
         }
     }
 
