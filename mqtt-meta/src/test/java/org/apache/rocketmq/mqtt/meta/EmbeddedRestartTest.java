@@ -199,6 +199,28 @@ final class EmbeddedRestartTest {
         }
     }
 
+    @Test
+    void dropsALastWriteThatAPowerFailureHasTorn() throws IOException, InterruptedException {
+        try (Embedded embedded = Embedded.start(after)) {
+            write(embedded.metadata);
+            for (int i = 0; i < 150; i++) {
+                done(embedded.metadata.bookmarks().saveIf(Map.of(), Map.of("mark-" + i, 1L)));
+            }
+        }
+        delete(after.resolve("state"), "");
+        Path file = LogDamage.files(after).get(0);
+        byte[] intact = Files.readAllBytes(file);
+        LogDamage.clearSectorOf(file, "dev-7"); // more entries follow than one write has
+        assertThatThrownBy(() -> Embedded.start(after)).hasMessageContaining("restore a backup");
+
+        delete(after.resolve("state"), "");
+        Files.write(file, intact);
+        LogDamage.clearSectorOf(file, "mark-100");
+
+        check(MetaSettings.alone(after).with(Embedded.NO_GRACE));
+        assertThat(after.resolve("damaged")).doesNotExist();
+    }
+
     private static void damage(Path state) throws IOException {
         try (Stream<Path> files = Files.list(state)) {
             for (Path file : files.filter(

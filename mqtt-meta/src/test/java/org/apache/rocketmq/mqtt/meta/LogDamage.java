@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,6 +25,14 @@ final class LogDamage {
             }
         }
         throw new IllegalArgumentException("not in the log: " + text);
+    }
+
+    /** Fills the sector with the first occurrence of a text with zeros, as if the disk had not written it. */
+    static void clearSectorOf(Path file, String text) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        int sector = new String(content, StandardCharsets.ISO_8859_1).indexOf(text) / 512;
+        Arrays.fill(content, 512 * sector, 512 * (sector + 1), (byte) 0);
+        Files.write(file, content);
     }
 
     static List<Path> files(Path member) throws IOException {

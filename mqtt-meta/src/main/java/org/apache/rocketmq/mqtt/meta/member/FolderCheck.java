@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,6 +84,12 @@ final class FolderCheck {
                 termInLog.set(entry.getTerm());
             }
         });
+        Optional<LogScan.Damage> torn = scan.tornWrite()
+                .filter(damage -> damage.index() > Math.max(applied, committed)); // else it was on disk once
+        if (torn.isPresent()) {
+            cutLog(torn.get());
+            return findFault(state);
+        }
         lastInLog = scan.lastIndex();
         long last = Math.max(lastInLog, snapshots.latestIndex());
         if (scan.damage().isPresent()) {
@@ -99,6 +107,16 @@ final class FolderCheck {
             return Optional.of("the log in " + directory + " is empty");
         }
         return Optional.empty();
+    }
+
+    private static void cutLog(LogScan.Damage torn) throws IOException {
+        LOG.warn(
+                "{}: the last write is incomplete, as after a power failure, and is dropped. If there was none, check "
+                        + "the disk",
+                torn.text());
+        try (FileChannel file = FileChannel.open(torn.file(), StandardOpenOption.WRITE)) {
+            file.truncate(torn.position()).force(true);
+        }
     }
 
     /** A kill right after a snapshot was stored leaves such a log. The library could never append to it again. */

@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,15 @@ final class LogScan {
     /** The first byte of each entry: the tag of its term. */
     private static final byte TERM_TAG = 0x08;
 
-    /** A log entry that cannot be read, and where it should be. */
-    record Damage(long index, Path file, int position) {
+    /** A disk writes this many bytes as a whole. The Raft library fills a file with zeros before it appends. */
+    private static final int SECTOR_BYTES = 512;
+
+    /**
+     * A log entry that cannot be read, and where it should be.
+     *
+     * @param isUnwritten whether it is in the growing file, and a sector of it has only zeros
+     */
+    record Damage(long index, Path file, int position, boolean isUnwritten) {
         String text() {
             return "log entry " + index + " is damaged or missing, at byte " + position + " of " + file;
         }
@@ -120,7 +128,8 @@ final class LogScan {
                 continue;
             }
             if (at > intactTo || frame.entry().getIndex() > expected) {
-                damaged(expected, segment, intactTo);
+                damaged(new Damage(
+                        expected, segment, intactTo, isGrowing(segment) && hasEmptySector(content, intactTo, at)));
             }
             reader.accept(frame.entry());
             lastIndex = frame.entry().getIndex();
@@ -132,6 +141,20 @@ final class LogScan {
             damaged(expected, segment, intactTo);
         }
         return this;
+    }
+
+    private static boolean hasEmptySector(byte[] content, int from, int to) {
+        boolean isEmpty = true;
+        for (int at = from; at < to; at++) {
+            isEmpty &= content[at] == 0;
+            if ((at + 1) % SECTOR_BYTES == 0) {
+                if (isEmpty) {
+                    return true;
+                }
+                isEmpty = true;
+            }
+        }
+        return false;
     }
 
     private static @Nullable Frame frameAt(byte[] content, int start) {
@@ -160,9 +183,19 @@ final class LogScan {
     }
 
     private void damaged(long index, Path file, int position) {
+        damaged(new Damage(index, file, position, false));
+    }
+
+    private void damaged(Damage found) {
         if (damage == null) {
-            damage = new Damage(index, file, position);
+            damage = found;
         }
+    }
+
+    /** The damage, if a power failure explains it: a disk stores the sectors of the last write in any order. */
+    Optional<Damage> tornWrite() {
+        return damage().filter(found ->
+                found.isUnwritten() && lastIndex - found.index() < RaftServerConfigKeys.Log.FORCE_SYNC_NUM_DEFAULT);
     }
 
     Optional<Damage> damage() {
