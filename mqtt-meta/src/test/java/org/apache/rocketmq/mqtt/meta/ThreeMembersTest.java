@@ -37,6 +37,7 @@ import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RetainedPage;
 import org.apache.rocketmq.mqtt.meta.command.Answer.StatusCounts;
 import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.member.ForcedLeader;
 import org.apache.rocketmq.mqtt.meta.member.MemberFiles;
 import org.apache.rocketmq.mqtt.meta.member.MembershipAdmin;
 import org.apache.rocketmq.mqtt.meta.member.SlowLink;
@@ -283,7 +284,7 @@ final class ThreeMembersTest {
     }
 
     @Test
-    void memberWithOtherRowsRaisesAnAlarm() throws IOException, InterruptedException {
+    void memberWithOtherRowsRaisesAnAlarmAndDoesNotStayLeader() throws IOException, InterruptedException {
         Metadata node = cluster.node("node-1");
         fill(node, 0, 1);
         String odd = followers().get(0);
@@ -305,6 +306,10 @@ final class ThreeMembersTest {
                             assertThat(member.problems()).singleElement(STRING).contains("differs from that of " + odd);
                             assertThat(member.isReady()).isTrue();
                         }));
+
+        patiently().ignoreExceptions().until(() -> ForcedLeader.transfer(cluster.awaitLeader(), odd));
+
+        patiently().until(() -> cluster.leader().filter(now -> !now.equals(odd)).isPresent());
     }
 
     private void assertSameChecksums() throws IOException, InterruptedException {

@@ -50,13 +50,12 @@ final class MemberAudit implements AutoCloseable {
         this.groupAdmin = groupAdmin;
     }
 
-    /** @param outvoted called after each comparison in which the others agree against this member */
-    void begin(RaftServer.Division division, Runnable outvoted) {
+    void begin(RaftServer.Division division) {
         checksums.onChecksum(() -> {
             if (isQueued.compareAndSet(false, true)) {
                 thread.after(FIRST_PAUSE_MILLIS, () -> {
                     isQueued.set(false);
-                    compare(division, checksums.latest(), FIRST_PAUSE_MILLIS, outvoted);
+                    compare(division, checksums.latest(), FIRST_PAUSE_MILLIS);
                 });
             }
         });
@@ -64,7 +63,7 @@ final class MemberAudit implements AutoCloseable {
     }
 
     /** Asks members that are not done yet again, until this member has a newer checksum. */
-    private void compare(RaftServer.Division division, NavigableMap<Long, Long> own, long pause, Runnable outvoted) {
+    private void compare(RaftServer.Division division, NavigableMap<Long, Long> own, long pause) {
         long index = own.lastKey();
         if (checksums.latest().lastKey() > index) {
             return;
@@ -85,12 +84,9 @@ final class MemberAudit implements AutoCloseable {
                 LOG.debug("no checksums of member={}", member, e);
             }
         }
-        if (comparisons.isOutvoted()) {
-            outvoted.run();
-        }
         if (!others.stream().allMatch(member -> comparisons.isCompared(member, index))) {
             long next = Math.min(4 * pause, MAX_PAUSE_MILLIS);
-            thread.after(next, () -> compare(division, own, next, outvoted));
+            thread.after(next, () -> compare(division, own, next));
         }
     }
 

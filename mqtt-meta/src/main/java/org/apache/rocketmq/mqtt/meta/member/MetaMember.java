@@ -160,6 +160,7 @@ public final class MetaMember implements AutoCloseable {
         if (join != null) {
             DaemonThreads.named("mqtt-meta-group-search").newThread(join).start();
         }
+        scheduler.every(expiry.pauseMillis(), this::handOverIfOutvoted);
         scheduler.every(expiry.pauseMillis(), this::requestChecksums);
         scheduler.every(expiry.pauseMillis(), expiry::runOnce);
         scheduler.every(expiry.pauseMillis(), this::observeTime);
@@ -211,7 +212,7 @@ public final class MetaMember implements AutoCloseable {
     private void watch(RaftServer.Division division) {
         commitReports.begin(division);
         machine.describeMembers(() -> health.members(division));
-        audit.begin(division, this::handOver);
+        audit.begin(division);
     }
 
     private void requestChecksums() {
@@ -368,6 +369,13 @@ public final class MetaMember implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("no followers", e);
             return List.of();
+        }
+    }
+
+    /** A member with other tables than the majority can win an election at any time, because only its log counts. */
+    private void handOverIfOutvoted() {
+        if (audit.comparisons.isOutvoted()) {
+            handOver();
         }
     }
 
