@@ -85,7 +85,7 @@ final class GroupJoin implements Runnable {
             JoinFile joining = file;
             if (joining != null) {
                 obstacle = () -> describe(division, joining);
-                repeat(() -> Optional.of(true).filter(done -> enter(division, joining)));
+                repeat(() -> enter(division, joining) ? Optional.of(true) : Optional.empty());
                 JoinFile.delete(directory);
                 LOG.info("member={} has all metadata and votes", self);
             }
@@ -173,7 +173,10 @@ final class GroupJoin implements Runnable {
     }
 
     /** Returns whether this member has applied the configuration that adds it. */
-    private boolean enter(RaftServer.Division division, JoinFile joining) {
+    private boolean enter(RaftServer.Division division, JoinFile joining) throws IOException {
+        if (!division.getInfo().isAlive()) { // after an election that began before ElectionHold could prevent it
+            throw new IOException("the Raft library has stopped " + self + " while it joined: start it again");
+        }
         RaftConfiguration configuration = division.getRaftConf();
         if (joining.isAddedBy(configuration, self)) {
             return division.getInfo().getLastAppliedIndex() >= configuration.getLogEntryIndex();

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.rocketmq.mqtt.meta.Cluster;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A second member joins a leader. Both are servers of the Raft library without tables. */
+@ResourceLock(Cluster.OF_MEMBERS)
+final class JoiningTest {
+
+    private final GroupAdminClient admin = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30));
+    private final List<RaftServer> servers = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    private List<String> both = List.of();
+    private String leader = "";
+    private String joining = "";
+    private GroupFile group = GroupFile.startedWith(List.of());
+
+    @BeforeEach
+    void choose() throws IOException {
+        both = Cluster.freeAddresses(2);
+        leader = both.get(0);
+        joining = both.get(1);
+        group = GroupFile.startedWith(List.of(leader));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        for (RaftServer server : servers) {
+            server.close();
+        }
+    }
+
+    @Test
+    void failsIfTheLibraryStopsTheMember() throws IOException {
+        startLeader(RaftSetup.of(settings(leader)));
+        MetaSettings settings = settings(joining);
+        List<Throwable> failures = new ArrayList<>();
+
+        new GroupJoin(settings, new GroupFinder(settings, admin), admin, this::openAndClose, failures::add).run();
+
+        assertThat(failures).singleElement(THROWABLE).hasMessageContaining("start it again");
+    }
+
+    private RaftServer.Division openAndClose(GroupFile found) throws IOException {
+        RaftServer.Division division = start(joining, found, RaftSetup.of(settings(joining)));
+        division.close();
+        return division;
+    }
+
+    private MetaSettings settings(String self) throws IOException {
+        Path folder = Files.createDirectories(directory.resolve(self.replace(':', '_')));
+        return new MetaSettings(self, both, folder, MetaSettings.Timing.DEFAULT, null);
+    }
+
+    private RaftServer.Division startLeader(RaftProperties properties) throws IOException {
+        RaftServer.Division division = start(leader, group, properties);
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(division.getInfo()::isLeaderReady);
+        return division;
+    }
+
+    private RaftServer.Division start(String self, GroupFile file, RaftProperties properties) throws IOException {
+        RaftServer server = RaftServer.newBuilder()
+                .setServerId(RaftMembers.peerId(self))
+                .setGroup(RaftMembers.of(file))
+                .setProperties(properties)
+                .setStateMachine(new BaseStateMachine())
+                .build();
+        servers.add(server);
+        server.start();
+        return server.getDivision(file.id());
+    }
+}
