@@ -8,7 +8,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.util.SizeInBytes;
@@ -69,7 +68,7 @@ public final class RaftSetup {
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(1));
             return;
         }
-        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+        properties.set(RaftConfigKeys.Rpc.TYPE_KEY, MemberRpc.class.getName());
         GrpcConfigKeys.Server.setHost(properties, MetaSettings.host(settings.self()));
         GrpcConfigKeys.Server.setPort(properties, MetaSettings.port(settings.self()));
         // a follower checks once per timeout, so an election can start after up to two timeouts

@@ -2,17 +2,30 @@
 package org.apache.rocketmq.mqtt.meta.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.awaitility.Awaitility;
@@ -25,6 +38,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** A second member joins a leader. Both are servers of the Raft library without tables. */
 @ResourceLock(Cluster.OF_MEMBERS)
 final class JoiningTest {
+
+    private static final String SENDING = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 
     private final GroupAdminClient admin = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30));
     private final List<RaftServer> servers = new ArrayList<>();
@@ -47,6 +62,7 @@ final class JoiningTest {
 
     @AfterEach
     void stop() throws IOException {
+        CodeInjectionForTesting.remove(SENDING);
         for (RaftServer server : servers) {
             server.close();
         }
@@ -61,6 +77,67 @@ final class JoiningTest {
         new GroupJoin(settings, new GroupFinder(settings, admin), admin, this::openAndClose, failures::add).run();
 
         assertThat(failures).singleElement(THROWABLE).hasMessageContaining("start it again");
+    }
+
+    @Test
+    void busyLeaderGivesUpASilentMember() throws IOException {
+        RaftServer.Division division = startLeader(impatient());
+
+        try (ThreadScheduler load = new ThreadScheduler("test-load")) {
+            load.every(20, () -> write(division, 1));
+
+            assertThatThrownBy(this::add).hasStackTraceContaining("NOPROGRESS");
+        }
+    }
+
+    @Test
+    void leaderDoesNotAddAMemberWhoseSenderHasFailed() throws IOException {
+        RaftServer.Division division = startLeader(impatient());
+        onSending(request -> {
+            throw new IllegalStateException("the log was deleted meanwhile");
+        });
+
+        assertThatThrownBy(this::add).hasStackTraceContaining("NOPROGRESS");
+
+        assertThat(RaftMembers.everyName(division.getRaftConf())).containsExactly(leader);
+    }
+
+    private RaftProperties impatient() throws IOException {
+        RaftProperties properties = RaftSetup.of(settings(leader));
+        RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(1_500, TimeUnit.MILLISECONDS));
+        return properties;
+    }
+
+    private void add() throws IOException {
+        RaftClientReply reply = admin.change(leader, group.id(), List.of(leader), both, Duration.ofSeconds(30));
+        if (!reply.isSuccess()) {
+            throw reply.getException();
+        }
+    }
+
+    private void onSending(Consumer<AppendEntriesRequestProto> listener) {
+        CodeInjectionForTesting.put(SENDING, (member, other, arguments) -> {
+            if (RaftMembers.peerId(leader).equals(member)
+                    && arguments[0] instanceof AppendEntriesRequestProto request) {
+                listener.accept(request);
+            }
+            return true;
+        });
+    }
+
+    private static void write(RaftServer.Division leader, int bytes) {
+        try {
+            leader.getRaftServer()
+                    .submitClientRequest(RaftClientRequest.newBuilder()
+                            .setClientId(ClientId.randomId())
+                            .setServerId(leader.getId())
+                            .setGroupId(leader.getGroup().getGroupId())
+                            .setMessage(RaftMembers.message(new byte[bytes]))
+                            .setType(RaftClientRequest.writeRequestType())
+                            .build());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private RaftServer.Division openAndClose(GroupFile found) throws IOException {
