@@ -25,7 +25,7 @@ public final class RaftSetup {
     private static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("8MB");
 
     /** The part size of a transferred snapshot. The library sends eight parts before the first is answered. */
-    private static final SizeInBytes CHUNK_SIZE = SizeInBytes.valueOf("256KB");
+    private static final SizeInBytes CHUNK_SIZE = SizeInBytes.valueOf("64KB");
 
     /**
      * The pauses of the leader after consecutive errors of a follower. They must be shorter than the heartbeat
@@ -85,6 +85,8 @@ public final class RaftSetup {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT_SIZE);
         // larger than the largest entry, because the library stops the leader if an entry exceeds this limit
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MAX_ENTRY_SIZE);
+        // so that few entries are read in vain for the small requests of LogSender
+        RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, 1_024);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, ERROR_PAUSES);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("16MB"));
         // only for an incomplete last entry; FolderCheck has dealt with any other damage
@@ -105,7 +107,7 @@ public final class RaftSetup {
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, (int) Math.min(1_024, every));
         // While a member opens its port, a leader that sends a snapshot needs eight times this timeout to notice it.
-        // 256 KB/s are enough for the parts in transit.
+        // 64 KB/s are enough for the parts in transit.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, CHUNK_SIZE);
     }

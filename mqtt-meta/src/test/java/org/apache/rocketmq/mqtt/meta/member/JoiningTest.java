@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
@@ -100,6 +102,26 @@ final class JoiningTest {
         assertThatThrownBy(this::add).hasStackTraceContaining("NOPROGRESS");
 
         assertThat(RaftMembers.everyName(division.getRaftConf())).containsExactly(leader);
+    }
+
+    @Test
+    void memberReceivesTheLogInSmallRequests() throws IOException {
+        RaftServer.Division division = startLeader(RaftSetup.of(settings(leader)));
+        for (int i = 0; i < 20; i++) {
+            write(division, 100_000);
+        }
+        start(joining, new GroupFile(group.id(), List.of(), both), RaftSetup.of(settings(joining)));
+        List<Integer> sizes = new CopyOnWriteArrayList<>();
+        onSending(request -> {
+            // the leader can add it before it has all entries; then no time limit applies
+            if (!RaftMembers.everyName(division.getRaftConf()).contains(joining)) {
+                sizes.add(request.getSerializedSize());
+            }
+        });
+
+        add();
+
+        assertThat(Collections.max(sizes)).isBetween(100_000, 400_000);
     }
 
     private RaftProperties impatient() throws IOException {
