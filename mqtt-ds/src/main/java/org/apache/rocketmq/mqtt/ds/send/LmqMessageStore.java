@@ -177,6 +177,7 @@ public final class LmqMessageStore implements MessageStore {
         Message message = new Message(topic, notices, Qos.AT_LEAST_ONCE, false, null);
         Publication.Send send = senders.prepare(
                 keyOf(settings.notifyRetryTopic(), message), MessageCodec.encode(message), List.of(queue), null);
+        send.outgoing().allowWithoutSlave();
         Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
         return withMemory(
                 notice,
@@ -204,6 +205,9 @@ public final class LmqMessageStore implements MessageStore {
         for (List<QueueName> portion : portions.subList(1, portions.size())) {
             overflowCopies.increment();
             sends.add(senders.prepareCopy(message, portion, deduplication));
+        }
+        if (parent.equals(settings.dispatchTopic())) { // the service has its acknowledgement already
+            sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
         Publication publication = new Publication(message, sends, deduplication, history, new CompletableFuture<>());
         String id = tracer.isActive() ? MessageCodec.idOf(parent, encoded.properties()) : null;

@@ -57,6 +57,7 @@ final class Outgoing {
     private final long weight;
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
+    private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
 
     // Owned by the sender while this is its oldest message:
@@ -108,6 +109,16 @@ final class Outgoing {
     /** The message is useless at any other broker. To be called before it is added to its sender. */
     void bindTo(Broker broker) {
         onlyBroker = broker;
+    }
+
+    /** No publisher waits for its acknowledgement. To be called before the message is added to its sender. */
+    void allowWithoutSlave() {
+        needsSlave = false;
+    }
+
+    /** Whether {@code waitForSlave} holds it back also at a master that has no slave. */
+    boolean needsSlave() {
+        return needsSlave;
     }
 
     /** Null if any broker will do. */

@@ -49,12 +49,14 @@ final class ReplicationWaiter {
     private static final class Waiting {
         final CompletableFuture<Void> copied = new CompletableFuture<>();
         final long position; // negative if the broker did not tell it
+        final boolean needsSlave;
         final String master;
         final long logGeneration;
         long end = -1; // an offset of the master's commit log behind the message; -1: not known yet
         boolean hadAnswer;
 
-        Waiting(Broker broker, long position) {
+        Waiting(Broker broker, long position, boolean needsSlave) {
+            this.needsSlave = needsSlave;
             this.position = position;
             this.master = broker.address();
             this.logGeneration = broker.logGeneration();
@@ -82,9 +84,16 @@ final class ReplicationWaiter {
         this.scheduler = scheduler;
     }
 
-    /** Completes when a slave has the message at a log position. Fails with RETRY if the master goes before that. */
-    CompletionStage<Void> await(Broker broker, long position) {
-        Waiting message = new Waiting(broker, position);
+    /**
+     * Completes when a slave has the message at a log position. Fails with RETRY if the master goes before that.
+     *
+     * @param needsSlave false if the wait also ends when the master has no slave, as after a failover
+     */
+    CompletionStage<Void> await(Broker broker, long position, boolean needsSlave) {
+        if (!needsSlave && broker.hasMaster() && !broker.hasSlave()) {
+            return CompletableFuture.completedStage(null);
+        }
+        Waiting message = new Waiting(broker, position, needsSlave);
         boolean isFirst;
         synchronized (this) {
             isFirst = !backlogs.containsKey(broker);
@@ -114,7 +123,7 @@ final class ReplicationWaiter {
             if (each.mayBeLost(broker)) {
                 finished.add(() -> each.copied.completeExceptionally(new GatewayException(
                         Category.RETRY, broker + ": its master is away, and its slaves may lack the latest messages")));
-            } else if (now != null && each.isCopied(broker, now)) {
+            } else if ((!each.needsSlave && !broker.hasSlave()) || (now != null && each.isCopied(broker, now))) {
                 finished.add(() -> each.copied.complete(null));
             } else {
                 left.add(each);

@@ -237,15 +237,17 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (replication == null || isAtSlave || message.isAtMostOnce) {
             return CompletableFuture.completedStage(stored);
         }
-        return replication.await(stored.broker(), stored.position()).handle((done, lost) -> {
-            if (lost != null) {
-                if (stored.broker().equals(home.broker())) {
-                    message.unanswered(home);
-                }
-                throw GatewayException.of(lost);
-            }
-            return stored;
-        });
+        return replication
+                .await(stored.broker(), stored.position(), message.needsSlave())
+                .handle((done, lost) -> {
+                    if (lost != null) {
+                        if (stored.broker().equals(home.broker())) {
+                            message.unanswered(home);
+                        }
+                        throw GatewayException.of(lost);
+                    }
+                    return stored;
+                });
     }
 
     private CompletionStage<Stored> notStored(Outgoing message, QueueAddress home, SendResponse response) {

@@ -111,6 +111,20 @@ final class FailoverTest {
     }
 
     @Test
+    void passesMessagesOfServicesOnWhileTheMasterHasNoSlaveToWaitFor() throws Exception {
+        LmqMessageStore store = start(new TestSettings(names.address()).awaitingSlave());
+        CompletionStage<Void> ofDevice = store.append(message(0, Qos.AT_LEAST_ONCE));
+        await().atMost(20, SECONDS).until(() -> first.stored.size() == 1);
+        Message ofService = new Message(new TopicName("a/1"), Payload.ofUtf8("x"), Qos.AT_LEAST_ONCE, false, null);
+
+        done(store.dispatch(ofService, List.of(new QueueName(QUEUE)), "one", false, () -> true));
+        done(store.dispatch(ofService, List.of(new QueueName(QUEUE)), "two", false, () -> true));
+
+        assertThat(first.stored).hasSize(3);
+        assertThat(ofDevice.toCompletableFuture()).isNotDone();
+    }
+
+    @Test
     void usesNoOffsetOfTheFormerMaster() throws Exception {
         start(new TestSettings(names.address()));
         first.server.answers(RequestCode.PULL_MESSAGE, request -> {

@@ -29,7 +29,7 @@ final class ReplicationWaiterTest {
     }
 
     private CompletableFuture<Void> await(long position) {
-        return replication.await(broker, position).toCompletableFuture();
+        return replication.await(broker, position, true).toCompletableFuture();
     }
 
     private void report(long master, long slave) {
