@@ -46,7 +46,12 @@ public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
     private static final int ROUNDS = 30;
+
+    /** How long the start waits for the warm-up, when all else is done. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** A slow host needs the warm-up most, and its start takes long anyway. */
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
     private final CompletableFuture<Void> done;
 
@@ -101,7 +106,7 @@ public final class WarmUp {
                         pauses,
                         Tracer.NONE,
                         meters)) {
-            store.start(PATIENCE);
+            store.start(STEP_TIMEOUT);
             try (MqttServer server =
                     new MqttServer(serverSettings(), ports(store, routes, metadata, node, pauses, meters))) {
                 server.start();
@@ -134,9 +139,9 @@ public final class WarmUp {
                 false,
                 1,
                 Set.of(),
-                PATIENCE,
-                PATIENCE,
-                PATIENCE,
+                STEP_TIMEOUT,
+                STEP_TIMEOUT,
+                STEP_TIMEOUT,
                 memory,
                 memory,
                 never,
