@@ -141,7 +141,7 @@ public final class WarmUp {
                 Set.of(),
                 STEP_TIMEOUT,
                 STEP_TIMEOUT,
-                STEP_TIMEOUT,
+                PATIENCE,
                 memory,
                 memory,
                 never,
