@@ -49,7 +49,8 @@
     <allow pkg="com.google.gson"/>
     <allow pkg="com.google.common"/>
     <subpackage name="broker">
-      <!-- Of RocketMQ's server, which a test scripts. -->
+      <!-- Of the server of RocketMQ, which a test scripts, and of its client. -->
+      <allow class="io.netty.channel.Channel"/>
       <allow class="io.netty.channel.ChannelHandlerContext"/>
     </subpackage>
     <subpackage name="webhook">

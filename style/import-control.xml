@@ -53,6 +53,8 @@
       <allow pkg="org.apache.rocketmq.acl.common"/>
       <!-- Of RocketMQ's listener of connections. -->
       <allow class="io.netty.channel.Channel"/>
+      <allow class="io.netty.channel.ChannelException"/>
+      <allow class="io.netty.channel.ChannelFuture"/>
       <allow class="io.netty.channel.ChannelHandlerContext"/>
       <allow class="io.netty.channel.ChannelInboundHandlerAdapter"/>
       <allow class="io.netty.channel.ChannelOption"/>

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -290,7 +291,12 @@ final class AsyncRemotingClient implements AutoCloseable {
 
         @Override
         public void onChannelConnect(String address, Channel channel) {
-            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            try {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            } catch (ChannelException e) {
+                LOG.debug("the connection to {} is closed already", address, e);
+                return;
+            }
             channel.pipeline().addFirst(new FlushConsolidationHandler(MOST_WRITTEN_TOGETHER, true));
             channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
                 @Override
