@@ -40,11 +40,15 @@ import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data server with a real name server and broker. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DataServerTest {
 
     /** Long enough for a busy machine. */
@@ -106,6 +110,7 @@ final class DataServerTest {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // its wildcards make the server read all topics, also for the tests that would follow
     void deliversOnlyMatchingMessagesToAnyValidFilter() throws Exception {
         String fresh = fresh();
         try (Subscriber all = Subscriber.to("#", ROUTES, server);
