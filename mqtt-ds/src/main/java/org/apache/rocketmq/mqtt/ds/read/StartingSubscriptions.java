@@ -40,34 +40,28 @@ final class StartingSubscriptions {
 
         /** The first send to the queue that began during the wait. */
         volatile @Nullable CompletionStage<?> send;
-
-        /** The broker may answer the question before a send that it has stored earlier. */
-        CompletionStage<?> sendAnswered(BiConsumer<Long, Runnable> after) {
-            CompletableFuture<Boolean> answered = new CompletableFuture<>();
-            CompletionStage<?> begun = send;
-            if (begun == null || stored != null) {
-                return CompletableFuture.completedStage(true);
-            }
-            CompletionStage<?> unused = begun.whenComplete((done, fault) -> answered.complete(true));
-            after.accept(LONGEST_WAIT_MILLIS, () -> answered.complete(false));
-            return answered;
-        }
     }
 
     /**
      * @param known ends of the logs before this call: a message before them is one that was stored earlier and sent again
+     * @param lastSend to the queue before this call; it may still be without an answer
      * @param askEnds asks the brokers
      */
     CompletionStage<StartPoint> startPoint(
-            QueueName queue, StartPoint known, Supplier<CompletionStage<StartPoint>> askEnds) {
+            QueueName queue,
+            StartPoint known,
+            Supplier<@Nullable CompletionStage<?>> lastSend,
+            Supplier<CompletionStage<StartPoint>> askEnds) {
         NextMessage next = waiting.compute(queue, (name, present) -> {
             NextMessage entry = present == null ? new NextMessage() : present;
             entry.subscriptions++;
             return entry;
         });
+        CompletionStage<?> earlier = lastSend.get(); // after the entry is there, so that no send falls in between
         return CompletableFuture.completedStage(queue)
                 .thenCompose(begun -> askEnds.get())
-                .thenCompose(ends -> next.sendAnswered(after).thenApply(answered -> ends))
+                .thenCompose(ends -> answerOf(earlier, next).thenApply(answered -> ends))
+                .thenCompose(ends -> answerOf(next.send, next).thenApply(answered -> ends))
                 .whenComplete((ends, fault) -> waiting.computeIfPresent(
                         queue, (name, entry) -> entry == next && --entry.subscriptions == 0 ? null : entry))
                 .thenApply(ends -> {
@@ -80,6 +74,19 @@ final class StartingSubscriptions {
                             && first.position < ends.at(first.broker);
                     return isMissed ? ends.with(first.broker, first.position) : ends;
                 });
+    }
+
+    /** The broker may answer the question before a send that it has stored earlier. */
+    private CompletionStage<?> answerOf(@Nullable CompletionStage<?> send, NextMessage next) {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        if (send == null || next.stored != null) {
+            return CompletableFuture.completedStage(true);
+        }
+        CompletionStage<?> unused = send.whenComplete((done, fault) -> answered.complete(true));
+        if (!answered.isDone()) {
+            after.accept(LONGEST_WAIT_MILLIS, () -> answered.complete(false));
+        }
+        return answered;
     }
 
     /** This gateway has begun to store a message. */

@@ -32,6 +32,9 @@ final class SubscribedQueue {
 
     private boolean closed; // guarded by this
 
+    /** The latest send of this gateway to the queue: see {@link StartingSubscriptions}. */
+    volatile @Nullable CompletionStage<?> lastSend;
+
     @FunctionalInterface
     interface ReaderFactory {
         /** @param start earliest log position that a subscriber needs */

@@ -113,9 +113,15 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         return starting.startPoint(
                 queueOf(filter),
                 recentPoint(),
+                () -> lastSendTo(queueOf(filter)),
                 () -> readBackendTopics
                         .apply(filter)
                         .thenCompose(done -> cluster.commitLogs().refreshMarks()));
+    }
+
+    private @Nullable CompletionStage<?> lastSendTo(QueueName name) {
+        SubscribedQueue queue = queues.get(name);
+        return queue == null ? null : queue.lastSend;
     }
 
     @Override
@@ -214,6 +220,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public void onSend(Collection<QueueName> names, CompletionStage<?> done) {
+        for (QueueName name : names) {
+            SubscribedQueue queue = queues.get(name);
+            if (queue != null) {
+                queue.lastSend = done;
+            }
+        }
         starting.onSend(names, done);
     }
 

@@ -26,7 +26,7 @@ final class StartingSubscriptionsTest {
     }
 
     private CompletableFuture<StartPoint> subscribe() {
-        return starting.startPoint(QUEUE, at(100), () -> ends).toCompletableFuture();
+        return starting.startPoint(QUEUE, at(100), () -> null, () -> ends).toCompletableFuture();
     }
 
     @Test
@@ -45,7 +45,7 @@ final class StartingSubscriptionsTest {
     @Test
     void anAnswerForOneSubscriptionLeavesTheOthersWaiting() {
         CompletableFuture<StartPoint> waiting = subscribe();
-        assertThat(starting.startPoint(QUEUE, at(100), () -> CompletableFuture.completedFuture(at(150)))
+        assertThat(starting.startPoint(QUEUE, at(100), () -> null, () -> CompletableFuture.completedFuture(at(150)))
                         .toCompletableFuture())
                 .isCompletedWithValue(at(150));
         starting.onStored(QUEUE, "b", 200);
@@ -62,6 +62,27 @@ final class StartingSubscriptionsTest {
         starting.onStored(QUEUE, "b", 200);
         send.complete(null);
         assertThat(start).isCompletedWithValue(at(200));
+    }
+
+    @Test
+    void waitsForASendThatOvertookTheSubscribeOnAnotherThread() {
+        CompletableFuture<Void> send = new CompletableFuture<>();
+        CompletableFuture<StartPoint> start =
+                starting.startPoint(QUEUE, at(100), () -> send, () -> ends).toCompletableFuture();
+        ends.complete(at(400));
+        starting.onStored(QUEUE, "b", 200);
+        send.complete(null);
+        assertThat(start).isCompletedWithValue(at(200));
+    }
+
+    @Test
+    void startsBehindASendThatWasAnsweredBefore() {
+        starting.onStored(QUEUE, "b", 200);
+        ends.complete(at(400));
+        assertThat(starting.startPoint(QUEUE, at(100), () -> CompletableFuture.completedStage(true), () -> ends)
+                        .toCompletableFuture())
+                .isCompletedWithValue(at(400));
+        assertThat(timeouts).isEmpty();
     }
 
     @Test
