@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
@@ -43,11 +44,11 @@ public final class RocketMqConsumer implements Program {
         createTopic(options.text("namesrv"), options.text("cluster"), topic);
 
         DefaultMQProducer answers = new DefaultMQProducer("demo_answers");
-        answers.setNamesrvAddr(options.text("namesrv"));
+        useNameServer(answers, options.text("namesrv"));
         answers.start();
         CountDownLatch assigned = new CountDownLatch(1);
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.text("group"));
-        consumer.setNamesrvAddr(options.text("namesrv"));
+        useNameServer(consumer, options.text("namesrv"));
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
         consumer.subscribe(topic, DeviceProperty.TAG);
         consumer.setMessageQueueListener((name, all, mine) -> {
@@ -100,11 +101,17 @@ public final class RocketMqConsumer implements Program {
         return answer;
     }
 
+    /** The SDK's 3 s are too short for the first request of a new process on a busy host. */
+    private static void useNameServer(ClientConfig client, String address) {
+        client.setNamesrvAddr(address);
+        client.setMqClientApiTimeout(10_000);
+    }
+
     /** Creates a missing topic, so that the consumer can start before the first message. */
     @SuppressWarnings("deprecation") // the alternative to createTopic is in rocketmq-tools, which needs many libraries
     private static void createTopic(String nameServer, String cluster, String topic) throws MQClientException {
         DefaultMQProducer producer = new DefaultMQProducer("demo_topic");
-        producer.setNamesrvAddr(nameServer);
+        useNameServer(producer, nameServer);
         producer.start();
         try {
             if (!exists(producer, topic)) {

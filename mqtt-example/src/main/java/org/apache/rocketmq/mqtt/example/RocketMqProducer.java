@@ -40,6 +40,7 @@ public final class RocketMqProducer implements Program {
         DefaultMQProducer producer = new DefaultMQProducer("demo_producer");
         producer.setNamesrvAddr(options.text("namesrv"));
         producer.setSendMsgTimeout(timeout * 1000);
+        producer.setMqClientApiTimeout(timeout * 1000); // also for the name server
         producer.start();
         try {
             for (int i = 1; i <= count; i++) {
