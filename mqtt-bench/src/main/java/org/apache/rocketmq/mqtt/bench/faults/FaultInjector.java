@@ -21,6 +21,9 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
  * threads.
  */
 final class FaultInjector {
+    /** A lease, and the time between two messages of a path at a low rate. */
+    private static final Duration LONGEST_RECOVERY = Scene.LEASE.plusSeconds(10);
+
     private final Cluster cluster;
     private final FaultRun run;
     private final Map<InjectedFault, Recovery> recoveries = new LinkedHashMap<>();
@@ -114,6 +117,11 @@ final class FaultInjector {
             row.put("not_again", recovery.missing().size());
             row.put("slowest", recovery.slowest());
             report.row("faults", row);
+            long unexplained = recovery.unexplainedMillis(run.scene.faults);
+            if (unexplained > LONGEST_RECOVERY.toMillis()) {
+                report.fault("after fault " + one.fault.number() + ", path " + recovery.slowest() + " got nothing for "
+                        + unexplained + " ms that no fault explains");
+            }
             boolean slave = cluster.layout().replication() != Replication.NONE
                     && one.fault.target().equals("broker-1");
             types.computeIfAbsent(one.fault.type() + (slave ? " with slave" : ""), type -> new ArrayList<>())

@@ -44,8 +44,6 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     private static final int SINGLES_PER_BURST = 15;
     private static final int BURST = 9;
 
-    /** Messages a second in bursts. */
-
     /** How often subscribers make sure that the gateway has their acknowledgements. */
     private static final int PING_MILLIS = 250;
 

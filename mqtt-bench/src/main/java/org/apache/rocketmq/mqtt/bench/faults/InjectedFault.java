@@ -49,6 +49,13 @@ final class InjectedFault {
         return fault.kind().isLoss() && fault.target().startsWith("meta-leader");
     }
 
+    /** Whether messages may have to wait for its end. The cluster must work without a member or a name server. */
+    boolean mayHoldMessages() {
+        return isOfGateways()
+                || fault.failsBroker()
+                || (fault.family().equals("meta") && fault.target().startsWith("gateway"));
+    }
+
     boolean killed(int gateway) {
         return fault.kind() == Fault.Kind.KILL && target.equals("gateway-" + gateway);
     }

@@ -41,6 +41,24 @@ final class RecoveryTimes {
             return millis(paths.size() - 1);
         }
 
+        /**
+         * The part of {@link #allMillis} without a fault that may hold messages.
+         *
+         * @param faults in the order of their beginning
+         */
+        long unexplainedMillis(List<InjectedFault> faults) {
+            long end = begun + TimeUnit.MILLISECONDS.toNanos(allMillis());
+            long explainedUntil = begun;
+            long unexplained = 0;
+            for (InjectedFault fault : faults) {
+                if (fault.mayHoldMessages() && fault.touches(explainedUntil, end)) {
+                    unexplained += Math.max(0, fault.begun - explainedUntil);
+                    explainedUntil = fault.healed == 0 ? end : fault.healed;
+                }
+            }
+            return TimeUnit.NANOSECONDS.toMillis(unexplained + Math.max(0, end - explainedUntil));
+        }
+
         private long millis(int rank) {
             return paths.stream()
                     .filter(byPath::containsKey)

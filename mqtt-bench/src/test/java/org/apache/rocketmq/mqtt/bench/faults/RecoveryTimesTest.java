@@ -37,6 +37,28 @@ class RecoveryTimesTest {
         assertThat(recovery.slowest()).isEqualTo("c");
     }
 
+    private static InjectedFault fault(Fault.Kind kind, String target, long fromMillis, long toMillis) {
+        InjectedFault fault = new InjectedFault(new Fault(1, 0, 0, kind, target, 0, 0), target, fromMillis * MILLI);
+        fault.healed = toMillis * MILLI;
+        return fault;
+    }
+
+    @Test
+    void onlyFaultsThatHoldMessagesExplainASlowRecovery() {
+        Recovery recovery = times.begin(100 * MILLI);
+        List.of("a", "b", "c").forEach(path -> arrive(path, 110, 1_100));
+        assertThat(recovery.unexplainedMillis(List.of())).isEqualTo(1_000);
+        assertThat(recovery.unexplainedMillis(List.of(
+                        fault(Fault.Kind.KILL, "gateway-1", 10, 50),
+                        fault(Fault.Kind.STARVE, "broker-1", 60, 300),
+                        fault(Fault.Kind.CUT, "gateway-1>meta", 150, 200),
+                        fault(Fault.Kind.READ_ONLY, "broker-2", 400, 500),
+                        fault(Fault.Kind.KILL, "meta-follower", 500, 600),
+                        fault(Fault.Kind.PAUSE, "gateway-2", 1_000, 2_000),
+                        fault(Fault.Kind.KILL, "broker-1", 3_000, 4_000))))
+                .isEqualTo(700);
+    }
+
     @Test
     void halfIsOfAllPathsAlsoIfSomeNeverWorkAgain() {
         Recovery recovery = times.begin(100 * MILLI);
