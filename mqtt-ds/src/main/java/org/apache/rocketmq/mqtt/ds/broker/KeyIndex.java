@@ -47,7 +47,7 @@ public final class KeyIndex {
                 .thenApply(response -> positionOf(broker, topic, key, response));
     }
 
-    /** A message with this UNIQ_KEY was stored. Keeps a small one for {@link #lastIndexed}, whose answer contains it. */
+    /** Remembers a stored message for {@link #lastIndexed}. Prefers a small one, because each answer contains it. */
     public void stored(Broker broker, String topic, String key, int bodyBytes) {
         Sample known = samples.get(broker);
         if (known == null || bodyBytes < known.bodyBytes() / 2) {
@@ -130,27 +130,26 @@ public final class KeyIndex {
         };
     }
 
-    public CompletionStage<Boolean> indexesKeys(Broker broker) {
-        return settings(broker).thenApply(settings -> "true".equals(settings.get("messageIndexEnable")));
+    /** @param recoveredFileBytes size of the commit log's files if the broker indexes whole files after a crash, or 0 */
+    public record Settings(boolean indexesKeys, long recoveredFileBytes) {
+
+        private static Settings of(Map<String, String> all) {
+            boolean indexesWholeFiles = Stream.of("enableDLegerCommitLog", "enableAcceleratedRecovery")
+                    .noneMatch(name -> "true".equals(all.get(name)));
+            return new Settings(
+                    "true".equals(all.get("messageIndexEnable")),
+                    indexesWholeFiles ? Long.parseLong(all.getOrDefault("mappedFileSizeCommitLog", "0")) : 0);
+        }
     }
 
-    /** The size of the files of the commit log, if the broker indexes whole files again after a crash; otherwise 0. */
-    public CompletionStage<Long> recoveredFileBytes(Broker broker) {
-        return settings(broker)
-                .thenApply(settings -> Stream.of("enableDLegerCommitLog", "enableAcceleratedRecovery")
-                                .anyMatch(name -> "true".equals(settings.get(name)))
-                        ? 0
-                        : Long.parseLong(settings.getOrDefault("mappedFileSizeCommitLog", "0")));
-    }
-
-    private CompletionStage<Map<String, String>> settings(Broker broker) {
+    public CompletionStage<Settings> settings(Broker broker) {
         return connections
                 .callMaster(connections.sends, broker, RequestCode.GET_BROKER_CONFIG, null)
                 .thenApply(response -> {
                     if (!AsyncRemotingClient.isSuccess(response) || response.getBody() == null) {
                         throw AsyncRemotingClient.refusal("configuration of " + broker, response);
                     }
-                    return BrokerFactsCalls.configuration(response);
+                    return Settings.of(BrokerFactsCalls.configuration(response));
                 });
     }
 }

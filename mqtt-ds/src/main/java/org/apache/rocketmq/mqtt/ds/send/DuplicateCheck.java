@@ -162,7 +162,7 @@ final class DuplicateCheck {
                                 : findBeyondIndex(broker, topic, queue, key, progress)));
     }
 
-    /** At a broker that nobody may read, the index has to do: waiting for it would stop messages to all others. */
+    /** Skips a broker that forbids reading: waiting for it would stop the messages to all others. */
     private CompletionStage<Optional<Long>> findBeyondIndex(
             Broker broker, String topic, @Nullable QueueAddress queue, String key, BrokerProgress progress) {
         CompletionStage<Optional<Long>> position = queue == null
@@ -237,12 +237,15 @@ final class DuplicateCheck {
             return CompletableFuture.completedStage(known);
         }
         return calls.keys()
-                .indexesKeys(broker)
-                .thenCombine(
-                        calls.keys().recoveredFileBytes(broker),
-                        (kept, bytes) ->
-                                new KeyIndexState(progress.bootMillis(), kept && progress.bootMillis() > 0, bytes))
+                .settings(broker)
+                .thenApply(settings -> new KeyIndexState(
+                        progress.bootMillis(),
+                        settings.indexesKeys() && progress.bootMillis() > 0,
+                        settings.recoveredFileBytes()))
                 .exceptionally(fault -> {
+                    if (GatewayException.of(fault).category() == Category.RETRY) {
+                        throw GatewayException.of(fault); // a busy broker must not get a scan for each search
+                    }
                     LOG.warn("broker={} does not tell whether it indexes keys: {}", broker, fault.toString());
                     return new KeyIndexState(progress.bootMillis(), false, 0);
                 })

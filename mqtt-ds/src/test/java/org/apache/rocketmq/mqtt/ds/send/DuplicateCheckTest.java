@@ -160,7 +160,7 @@ final class DuplicateCheckTest {
         Broker broker = brokerWithoutMessages();
         server.hasEmptyQueues()
                 .answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
-                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, ""));
+                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, ""));
 
         assertThat(check(broker, List.of(new QueueAddress(broker, "parent", 0))))
                 .isEmpty();
@@ -168,11 +168,25 @@ final class DuplicateCheckTest {
     }
 
     @Test
+    void doesNotTakeABusyBrokerForOneWithoutAnIndex() throws Exception {
+        Broker broker = brokerOfVersion5();
+        server.hasLog(200, "a")
+                .indexes("a", 0)
+                .answers(
+                        RequestCode.GET_BROKER_CONFIG,
+                        request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "busy"));
+
+        assertThatThrownBy(() -> check(broker, List.of(new QueueAddress(broker, "parent", 0))))
+                .hasMessageContaining("configuration of broker-a");
+        assertThat(server.asked()).doesNotContain(RequestCode.GET_MAX_OFFSET);
+    }
+
+    @Test
     void usesOnlyTheIndexOfABrokerThatNobodyMayRead() throws Exception {
         Broker broker = brokerWithoutMessages();
         server.hasEmptyQueues()
                 .answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""))
-                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, ""));
+                .answers(RequestCode.GET_BROKER_CONFIG, request -> ScriptedServer.code(ResponseCode.NO_PERMISSION, ""));
         assertThatThrownBy(() -> check(broker)).hasMessageContaining("queues of parent are unknown");
 
         refusesPulls("User:gateway has no permission to access Topic:parent");
