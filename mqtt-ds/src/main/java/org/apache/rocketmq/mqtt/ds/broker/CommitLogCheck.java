@@ -65,8 +65,7 @@ final class CommitLogCheck {
     }
 
     private boolean isSameEpoch(List<EpochEntry> epochs) {
-        return epochs.stream().mapToLong(EpochEntry::getEpoch).max().orElse(0)
-                == known.term().epoch();
+        return MasterTerm.latestEpoch(epochs) == known.term().epoch();
     }
 
     private CompletionStage<Verdict> askStatus() {

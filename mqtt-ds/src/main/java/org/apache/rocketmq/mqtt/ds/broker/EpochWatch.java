@@ -41,7 +41,7 @@ final class EpochWatch {
             long known = broker.logState().term().epoch();
             if (fault != null) {
                 LOG.debug("broker={} does not report its epochs: {}", broker, fault.toString());
-            } else if (epochs.stream().anyMatch(entry -> entry.getEpoch() > known)) {
+            } else if (MasterTerm.latestEpoch(epochs) > known) {
                 broker.wasAway();
                 CompletionStage<Void> unused = commitLogs.refreshMark(broker);
             } else {

@@ -38,9 +38,7 @@ record MasterChange(
                 ? admin.epochs(broker)
                 : CompletableFuture.completedStage(List.of());
         return epochs.thenCompose(all -> {
-            MasterTerm term = new MasterTerm(
-                    BrokerProgress.bootMillis(runtimeInfo),
-                    all.stream().mapToLong(EpochEntry::getEpoch).max().orElse(0));
+            MasterTerm term = new MasterTerm(BrokerProgress.bootMillis(runtimeInfo), MasterTerm.latestEpoch(all));
             return newFrom(term, all, settings, runtimeInfo).thenApply(offset -> new Result(term, offset));
         });
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.List;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+
 /**
  * The time in which one process is the master of a broker. Within a term, the commit log only grows.
  *
@@ -10,6 +13,11 @@ package org.apache.rocketmq.mqtt.ds.broker;
 record MasterTerm(long bootMillis, long epoch) {
 
     static final MasterTerm UNKNOWN = new MasterTerm(0, 0);
+
+    /** 0 outside controller mode. */
+    static long latestEpoch(List<EpochEntry> epochs) {
+        return epochs.stream().mapToLong(EpochEntry::getEpoch).max().orElse(0);
+    }
 
     boolean isKnown() {
         return bootMillis > 0;

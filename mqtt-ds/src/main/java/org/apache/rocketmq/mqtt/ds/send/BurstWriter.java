@@ -16,7 +16,6 @@ import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -160,26 +159,22 @@ final class BurstWriter {
                 broker,
                 messages.stream().map(each -> each.publication().message()).toList());
         BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
-        String key = Reference.keyOf(id);
         Reference content = new Reference(id, targets, bits);
-        Outgoing reference = senders.outgoing(content.encode(), new Once(key, false, permit));
-        reference.bindTo(broker);
+        Outgoing reference = senders.outgoing(content, broker, false, permit);
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
-        return senders.submit(new OrderedSender.Key(Reference.topicOf(id), new TopicName(key), null), reference)
-                .handle((stored, fault) -> {
-                    if (fault == null) {
-                        List<Long> positions = messages.stream()
-                                .map(Unlisted::positionToRestore)
-                                .toList();
-                        storedReferences.add(content, positions, stored, reference.body.length);
-                        referred(reference, stored, messages);
-                    } else {
-                        LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
-                        notReferred(broker, reference, queues, messages);
-                    }
-                    return null;
-                });
+        return senders.submit(content, reference).handle((stored, fault) -> {
+            if (fault == null) {
+                List<Long> positions =
+                        messages.stream().map(Unlisted::positionToRestore).toList();
+                storedReferences.add(content, positions, stored, reference.body.length);
+                referred(reference, stored, messages);
+            } else {
+                LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
+                notReferred(broker, reference, queues, messages);
+            }
+            return null;
+        });
     }
 
     private static Reference.Target targetOf(Unlisted message) {

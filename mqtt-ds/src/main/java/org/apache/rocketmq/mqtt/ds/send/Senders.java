@@ -4,8 +4,10 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -14,6 +16,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -70,6 +73,14 @@ record Senders(
                 System.nanoTime() + settings.storeTimeout().toNanos());
     }
 
+    /** Only one broker may store a reference, and only once. */
+    Outgoing outgoing(Reference reference, Broker broker, boolean mayBeStored, BooleanSupplier permit) {
+        Outgoing outgoing =
+                outgoing(reference.encode(), new Once(Reference.keyOf(reference.id()), mayBeStored, permit));
+        outgoing.bindTo(broker);
+        return outgoing;
+    }
+
     /** Starts the search for a message that may be stored already, while it waits for others. */
     void searchEarly(Send send) {
         if (send.outgoing().needsSearch()) {
@@ -78,6 +89,11 @@ record Senders(
     }
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
+    CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
+        TopicName key = new TopicName(Reference.keyOf(reference.id()));
+        return submit(new OrderedSender.Key(Reference.topicOf(reference.id()), key, null), outgoing);
+    }
+
     CompletionStage<Stored> submit(OrderedSender.Key key, Outgoing message) {
         OrderedSender sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
         while (!sender.add(message)) { // it has just sent its last message

@@ -10,13 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
-import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,13 +86,12 @@ final class StoredReferences implements BrokerListener {
         if (reference.queues().isEmpty()) {
             return;
         }
-        String key = Reference.keyOf(reference.id());
         Outgoing outgoing = senders.outgoing(
-                reference.encode(),
-                new Once(key, mayBeStored, () -> broker.logGeneration() == generation && !broker.mayHaveOtherLog()));
-        outgoing.bindTo(broker);
-        OrderedSender.Key sender = new OrderedSender.Key(Reference.topicOf(reference.id()), new TopicName(key), null);
-        CompletionStage<Outgoing.Stored> sent = Stages.start(() -> senders.submit(sender, outgoing), Runnable::run);
+                reference,
+                broker,
+                mayBeStored,
+                () -> broker.logGeneration() == generation && !broker.mayHaveOtherLog());
+        CompletionStage<Outgoing.Stored> sent = Stages.start(() -> senders.submit(reference, outgoing), Runnable::run);
         sent.whenComplete((stored, fault) -> {
             if (fault == null) {
                 LOG.info("broker={} reference={} was lost, and is stored again", broker, reference.id());
