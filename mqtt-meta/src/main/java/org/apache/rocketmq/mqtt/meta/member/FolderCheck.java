@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks before the Raft library starts that the log of a member is intact, and reaches as far as its tables and as the
- * other members remember. A member of a group whose log has lost entries must not vote, so it sets its files aside and
- * joins again. A single member replaces the log by a snapshot of its tables, if no entry is lost that way.
+ * Checks a member's log before the Raft library starts. The log must be intact, and have each entry that the tables
+ * contain or that the member has confirmed to the others. If it does not, a member of a group must not vote: it sets its
+ * files aside and joins again. A single member replaces the log by a snapshot of its tables, if that loses no entry.
  */
 final class FolderCheck {
 
