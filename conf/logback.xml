@@ -40,6 +40,8 @@
   <logger name="org.apache.ratis.client" level="OFF"/>
   <!-- Errors here are normal while a member joins a group -->
   <logger name="org.apache.ratis.grpc.server.GrpcAdminProtocolService" level="ERROR"/>
+  <!-- Warns for each entry while a member is away. The gateways name that member in /readyz -->
+  <logger name="org.apache.ratis.grpc.server.GrpcLogAppender" level="ERROR"/>
   <logger name="org.apache.ratis.util.JvmPauseMonitor" level="ERROR"/>
   <!-- The gateway itself logs a failed start -->
   <logger name="org.springframework" level="ERROR"/>
