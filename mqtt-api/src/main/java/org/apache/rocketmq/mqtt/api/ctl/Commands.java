@@ -44,7 +44,7 @@ final class Commands {
                             List.of("NAME"),
                             "/brokers/{name}",
                             List.of("reason"),
-                            "tells the gateways that a broker of RocketMQ was removed for good")
+                            "tells the gateways that a broker was removed for good, with the messages that wait there")
                     .with("DELETE"),
             Command.list(
                     "clients list",

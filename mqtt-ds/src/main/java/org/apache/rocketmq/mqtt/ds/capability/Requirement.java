@@ -19,12 +19,12 @@ public enum Requirement {
     COMMIT_LOG("a commit log that knows light queues", Requirement::commitLog),
     QUEUE_STORE("a store that knows light queues", Requirement::queueStore),
     QUEUE_LIMIT("room for light queues", Requirement::queueLimit),
-    PERMISSION("reading and writing", Requirement::permission),
+    PERMISSION("a brokerPermission for reading and writing", Requirement::permission),
     ACCESS("rights of the gateway's user", Requirement::access),
     KEY_INDEX("an index of keys", Requirement::keyIndex),
     PROPERTY_FILTER("filters by property", Requirement::propertyFilter),
-    FAILOVER("a failover that keeps messages", Requirement::failover),
-    SLAVE_READS("slaves that can be read", Requirement::slaveReads),
+    FAILOVER("controller mode, if used, keeps messages", Requirement::failover),
+    SLAVE_READS("slaves, if any, can be read", Requirement::slaveReads),
     RETENTION("messages are kept for absent devices", Requirement::retention),
     LOCAL_LOG("messages stay on the broker's disk", Requirement::localLog);
 

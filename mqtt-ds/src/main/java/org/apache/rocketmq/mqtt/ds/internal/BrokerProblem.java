@@ -27,7 +27,7 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         SLOW("is slow or hangs", "Check its processor time, disk and network, or add a broker"),
         READ_ONLY(
                 "is read-only",
-                "Its messages are still delivered. To store there again: mqadmin addWritePerm -b %s, and"
+                "Its messages are still delivered. To store there again: mqadmin addWritePerm -n NAMESRV_ADDR -b %s, and"
                         + " brokerPermission=6"),
         LOST_MESSAGES(
                 "has lost messages in the last hour",
