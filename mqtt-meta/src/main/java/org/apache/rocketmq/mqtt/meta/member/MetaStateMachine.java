@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -68,6 +69,9 @@ final class MetaStateMachine extends BaseStateMachine {
     private final Consumer<Throwable> failure;
 
     private volatile boolean removed;
+
+    /** Whether the latest configuration is the first of the two that remove a member. */
+    private volatile boolean isShrinking;
 
     private volatile Supplier<List<Answer.Member>> members = List::of;
 
@@ -260,6 +264,15 @@ final class MetaStateMachine extends BaseStateMachine {
             }
             updateLastAppliedTermIndex(term, index);
         }
+    }
+
+    /** A member that has lost its disk leaves the group just before it joins again. */
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        if (isShrinking) {
+            snapshots.expectReceiver(index);
+        }
+        isShrinking = configuration.getOldPeersCount() > configuration.getPeersCount();
     }
 
     /** @return the index up to which the log can be deleted; -1 if no snapshot was taken */

@@ -101,7 +101,8 @@ public final class RaftSetup {
 
     private static void snapshots(RaftProperties properties, long every) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, every);
+        // from then on the library asks, and SnapshotStorage decides
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Math.min(every, SnapshotStorage.FEW_ENTRIES));
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);

@@ -46,7 +46,11 @@ final class SnapshotStorage implements StateMachineStorage {
     /** The maximum number of entries as a multiple of the minimum. Each entry takes a hundred bytes of memory. */
     private static final int MAX_FACTOR = 5;
 
+    /** A member that joins applies fewer entries than these faster than it gets a new snapshot. */
+    static final long FEW_ENTRIES = 1_000;
+
     private final long minEntries;
+    private volatile boolean isAwaited;
     private volatile @Nullable Path directory;
     private volatile @Nullable Snapshot latest;
 
@@ -86,16 +90,22 @@ final class SnapshotStorage implements StateMachineStorage {
         logBytes += entryBytes;
     }
 
+    /** Makes a snapshot due now, so that a member that is about to join need not apply a long log. */
+    void expectReceiver(long appliedIndex) {
+        isAwaited = appliedIndex - latestIndex() >= FEW_ENTRIES;
+    }
+
     /** Whether the log has grown by the size of the state, so that the cost does not depend on that size. */
     boolean isDue(long appliedIndex) {
         Snapshot last = latest;
         long entries = appliedIndex - latestIndex();
-        return entries >= minEntries
-                && (last == null || logBytes >= last.bytes() || entries >= MAX_FACTOR * minEntries);
+        boolean hasGrown = last == null || logBytes >= last.bytes() || entries >= MAX_FACTOR * minEntries;
+        return isAwaited || (entries >= minEntries && hasGrown);
     }
 
     /** Takes a snapshot of the state. */
     void take(MetaState state) throws IOException {
+        isAwaited = false;
         TermIndex at = TermIndex.valueOf(state.appliedTerm(), state.appliedIndex());
         Path finished = directory().resolve("checkpoint." + at.getTerm() + "_" + at.getIndex());
         if (Files.exists(finished)) {

@@ -7,28 +7,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MetaStateMachineTest {
 
     @TempDir
     private Path directory;
 
+    private final List<Throwable> failures = new ArrayList<>();
+
+    private MetaStateMachine machine(Scheduler scheduler) {
+        return new MetaStateMachine(
+                directory, 10_000, scheduler, new Leadership(), new SystemTimes(directory, () -> 0), failures::add);
+    }
+
     /** A leader that lacked committed entries has cut the log of this member. */
     @Test
     void stopsIfTheLogHasOtherEntriesThanTheTables() throws IOException {
-        List<Throwable> failures = new ArrayList<>();
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
-                MetaStateMachine machine = new MetaStateMachine(
-                        directory,
-                        100,
-                        scheduler,
-                        new Leadership(),
-                        new SystemTimes(directory, () -> 0),
-                        failures::add)) {
+                MetaStateMachine machine = machine(scheduler)) {
             machine.getLifeCycle().startAndTransition(machine::open);
             machine.notifyTermIndexUpdated(2, 5);
             machine.notifyTermIndexUpdated(1, 3);
@@ -40,5 +46,37 @@ final class MetaStateMachineTest {
             assertThat(failures).hasSize(1);
             assertThat(directory.resolve("state.distrusted")).exists();
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2, 5000, 5000", "3, 2, 500, -1", "2, 3, 5000, -1", "0, 3, 5000, -1"})
+    void takesASnapshotWhenAMemberHasLeftAfterManyEntries(int before, int after, long index, long snapshot)
+            throws IOException {
+        try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+                MetaStateMachine machine = machine(scheduler)) {
+            SnapshotStorage snapshots = (SnapshotStorage) machine.getStateMachineStorage();
+            snapshots.open(directory.resolve("snapshots"));
+            machine.getLifeCycle().startAndTransition(machine::open);
+
+            configure(machine, index - 1, before, after);
+            configure(machine, index, 0, after);
+            configure(machine, index + 1, 0, after);
+
+            assertThat(snapshots.latestIndex()).isEqualTo(snapshot);
+            assertThat(failures).isEmpty();
+        }
+    }
+
+    /** Makes the calls of the Raft library for an entry that changes the members. */
+    private static void configure(MetaStateMachine machine, long index, int before, int after) throws IOException {
+        machine.notifyTermIndexUpdated(1, index);
+        machine.notifyConfigurationChanged(
+                1,
+                index,
+                RaftConfigurationProto.newBuilder()
+                        .addAllOldPeers(Collections.nCopies(before, RaftPeerProto.getDefaultInstance()))
+                        .addAllPeers(Collections.nCopies(after, RaftPeerProto.getDefaultInstance()))
+                        .build());
+        machine.takeSnapshot();
     }
 }
