@@ -88,12 +88,12 @@ record Senders(
         }
     }
 
-    /** Stores a message behind the earlier ones of its sender, without an announcement. */
     CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
         TopicName key = new TopicName(Reference.keyOf(reference.id()));
         return submit(new OrderedSender.Key(Reference.topicOf(reference.id()), key, null), outgoing);
     }
 
+    /** Stores a message behind the earlier ones of its sender, without an announcement. */
     CompletionStage<Stored> submit(OrderedSender.Key key, Outgoing message) {
         OrderedSender sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
         while (!sender.add(message)) { // it has just sent its last message
