@@ -213,6 +213,7 @@ public final class MetaMember implements AutoCloseable {
         commitReports.begin(division);
         machine.describeMembers(() -> health.members(division));
         audit.begin(division);
+        scheduler.every(expiry.pauseMillis(), new UnreadyLeader(division));
     }
 
     private void requestChecksums() {
