@@ -10,8 +10,10 @@ import org.apache.rocketmq.mqtt.bench.faults.FaultTest;
 import org.apache.rocketmq.mqtt.bench.faults.StressTest;
 import org.apache.rocketmq.mqtt.bench.load.CompareTest;
 import org.apache.rocketmq.mqtt.bench.load.ConnectTest;
+import org.apache.rocketmq.mqtt.bench.load.DevicesTest;
 import org.apache.rocketmq.mqtt.bench.load.FleetTest;
 import org.apache.rocketmq.mqtt.bench.load.HostileTest;
+import org.apache.rocketmq.mqtt.bench.load.IdleTest;
 import org.apache.rocketmq.mqtt.bench.load.KillTest;
 import org.apache.rocketmq.mqtt.bench.load.LoadTest;
 import org.apache.rocketmq.mqtt.bench.load.MetadataTest;
@@ -21,6 +23,7 @@ import org.apache.rocketmq.mqtt.bench.load.Scenario;
 import org.apache.rocketmq.mqtt.bench.load.SharedTest;
 import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
+import org.apache.rocketmq.mqtt.bench.load.WillsTest;
 import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
 import org.apache.rocketmq.mqtt.bench.servers.ServersTest;
 
@@ -40,6 +43,9 @@ public final class Bench {
         scenarios.put("connections", new ConnectTest(true));
         scenarios.put("connect", new ConnectTest(false));
         scenarios.put("fleet", new FleetTest());
+        scenarios.put("devices", new DevicesTest());
+        scenarios.put("idle", new IdleTest());
+        scenarios.put("wills", new WillsTest());
         scenarios.put("compare", new CompareTest(false));
         scenarios.put("transports", new CompareTest(true));
         scenarios.put("shared", new SharedTest());

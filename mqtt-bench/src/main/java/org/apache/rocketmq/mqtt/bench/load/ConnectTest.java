@@ -12,7 +12,9 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
+import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
 import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.apache.rocketmq.mqtt.bench.mqtt.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,11 @@ public record ConnectTest(boolean hold) implements Scenario {
             all = IntStream.range(0, count)
                     .mapToObj(i -> new Client(servers, i, prefix + i, keepAlive))
                     .toList();
+        }
+
+        private Publish will(int index) {
+            String topic = options.get("will").replace("%d", Integer.toString(index));
+            return new Publish(topic, options.number("qos"), false, new Stamp(0, index, 0, 0), Stamp.BYTES);
         }
 
         private boolean await(AtomicInteger counter, int wanted) {
@@ -137,7 +144,8 @@ public record ConnectTest(boolean hold) implements Scenario {
 
             Client(MqttServers servers, int index, String clientId, int keepAliveSeconds) {
                 this.index = index;
-                Connect connect = servers.connect(clientId, keepAliveSeconds, kind.equals("clean"));
+                Connect plain = servers.connect(clientId, keepAliveSeconds, kind.equals("clean"));
+                Connect connect = hold && !options.get("will").isEmpty() ? plain.withWill(will(index)) : plain;
                 this.mqtt = new MqttClient(servers, index, () -> index, () -> connect, 1, this);
             }
 

@@ -39,6 +39,10 @@ public record Connect(
         return new Connect(clientId, user, password, keepAliveSeconds, clean, will, newReceiveMaximum);
     }
 
+    public Connect withWill(Publish newWill) {
+        return new Connect(clientId, user, password, keepAliveSeconds, clean, newWill, receiveMaximum);
+    }
+
     public boolean isMqtt5() {
         return receiveMaximum > 0;
     }

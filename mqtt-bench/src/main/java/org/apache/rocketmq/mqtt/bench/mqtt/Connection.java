@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -136,7 +137,7 @@ public final class Connection extends ByteToMessageDecoder {
             if (waitMillis == 0) {
                 close(ctx);
             } else {
-                ctx.executor().schedule(() -> close(ctx), waitMillis, TimeUnit.MILLISECONDS);
+                whileOpen(ctx, ctx.executor().schedule(() -> close(ctx), waitMillis, TimeUnit.MILLISECONDS));
             }
         });
     }
@@ -180,7 +181,12 @@ public final class Connection extends ByteToMessageDecoder {
                 ctx.close();
             }
         };
-        ctx.executor().schedule(expire, servers.timeoutMillis(), TimeUnit.MILLISECONDS);
+        whileOpen(ctx, ctx.executor().schedule(expire, servers.timeoutMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** A timer would keep a closed connection in memory. */
+    private static void whileOpen(ChannelHandlerContext ctx, Future<?> timer) {
+        ctx.channel().closeFuture().addListener(closed -> timer.cancel(false));
     }
 
     @Override
@@ -254,8 +260,7 @@ public final class Connection extends ByteToMessageDecoder {
                     ping();
                 }
             };
-            var timer = ctx.executor().scheduleAtFixedRate(next, period, period, TimeUnit.MILLISECONDS);
-            ctx.channel().closeFuture().addListener(closed -> timer.cancel(false));
+            whileOpen(ctx, ctx.executor().scheduleAtFixedRate(next, period, period, TimeUnit.MILLISECONDS));
         }
     }
 

@@ -31,6 +31,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     private final SessionClient.Listener events;
     private final Session session;
     private int handlingMillis;
+    private int closeWaitMillis;
     private boolean wanted;
     private boolean accepted;
     private boolean publishing;
@@ -70,6 +71,15 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     /** Takes so long to handle each message before it acknowledges it. Only before the first {@link #connect()}. */
     public MqttClient handlingFor(int millis) {
         handlingMillis = millis;
+        return this;
+    }
+
+    /**
+     * Waits after a DISCONNECT until the server closes the connection. The server has then read all packets, and the
+     * local port is free at once. Only before the first {@link #connect()}.
+     */
+    public MqttClient lettingTheServerClose() {
+        closeWaitMillis = servers.timeoutMillis();
         return this;
     }
 
@@ -196,9 +206,9 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         }
     }
 
-    private static void end(Connection ending, boolean withDisconnect) {
+    private void end(Connection ending, boolean withDisconnect) {
         if (withDisconnect) {
-            ending.disconnect(0);
+            ending.disconnect(accepted ? closeWaitMillis : 0);
         } else {
             ending.drop();
         }

@@ -100,7 +100,8 @@ public final class MqttServers implements AutoCloseable {
         return nodes.get(index % nodes.size());
     }
 
-    EventLoop loop(int index) {
+    /** The event loop of connection number {@code index}. */
+    public EventLoop loop(int index) {
         return loops.get(index % loops.size());
     }
 

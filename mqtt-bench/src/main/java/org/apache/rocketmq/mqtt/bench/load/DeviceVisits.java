@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.load;
+
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
+import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The devices of a step connect with their persistent sessions and leave again. A device begins when another has left,
+ * so sockets and memory do not grow with the fleet.
+ *
+ * @param waitMillis how long a device tries to connect and waits for its SUBACKs or messages
+ * @param lingerMillis how long a device that has returned stays after its last message, to see another
+ */
+record DeviceVisits(
+        MqttServers servers, Devices devices, DeviceStep step, Purpose purpose, long waitMillis, int lingerMillis) {
+
+    enum Purpose {
+        SUBSCRIBE,
+        RECEIVE,
+        RECEIVE_NOTHING
+    }
+
+    void begin(int parallel) {
+        for (int i = 0; i < parallel; i++) {
+            int slot = i;
+            servers.loop(slot).execute(() -> next(slot));
+        }
+    }
+
+    private void next(int slot) {
+        int device = step.next();
+        if (device != DeviceStep.NONE) {
+            new Visit(slot, device).begin();
+        }
+    }
+
+    /** One device, from its first CONNECT until it has left. The event loop of its slot owns it. */
+    private final class Visit implements SessionClient.Listener {
+        private final int slot;
+        private final int device;
+        private final MqttClient mqtt;
+
+        /** Flows whose SUBACK or message has not arrived. */
+        private final List<Integer> awaited;
+
+        /** Flows whose PUBACK may have been lost with a connection. */
+        private final List<Integer> mayRepeat = new ArrayList<>();
+
+        private @Nullable Future<?> timer;
+        private int attempts;
+        private boolean wasAccepted;
+        private boolean hasFailed;
+        private boolean isLeaving;
+
+        Visit(int slot, int device) {
+            this.slot = slot;
+            this.device = device;
+            this.awaited = purpose == Purpose.RECEIVE_NOTHING ? new ArrayList<>() : devices.flows(device);
+            Connect connect = servers.connect(devices.clientId(Integer.toString(device)), 0, false);
+            this.mqtt = new MqttClient(servers, slot, this::nextNode, () -> connect, 1, this).lettingTheServerClose();
+        }
+
+        /** A device meets another node in each step, and after each failure. */
+        private int nextNode() {
+            return device % servers.size() + (purpose == Purpose.RECEIVE ? 1 : 0) + attempts++;
+        }
+
+        void begin() {
+            if (purpose == Purpose.SUBSCRIBE) {
+                awaited.forEach(flow -> mqtt.subscribe(devices.topic(flow), 1));
+            }
+            mqtt.connect();
+            after(waitMillis, () -> violated(missing()));
+        }
+
+        private String missing() {
+            if (!wasAccepted) {
+                return "no CONNACK";
+            }
+            if (purpose == Purpose.SUBSCRIBE) {
+                return "no SUBACK";
+            }
+            return awaited.contains(device) ? "message lost" : "broadcast lost";
+        }
+
+        /** Replaces the timer. */
+        private void after(long millis, Runnable task) {
+            cancelTimer();
+            timer = servers.loop(slot).schedule(task, millis, TimeUnit.MILLISECONDS);
+        }
+
+        private void cancelTimer() {
+            if (timer != null) {
+                timer.cancel(false);
+            }
+        }
+
+        @Override
+        public void connected(boolean sessionPresent) {
+            wasAccepted = true;
+            if (purpose != Purpose.SUBSCRIBE && !sessionPresent) {
+                violated("session lost [MQTT-3.1.2-4]");
+            } else {
+                leaveIfComplete();
+            }
+        }
+
+        @Override
+        public void subscribed(String filter, int granted) {
+            if (granted != 1) {
+                violated("SUBACK with code " + granted);
+            } else if (awaited.removeIf(flow -> devices.topic(flow).equals(filter))) {
+                leaveIfComplete();
+            }
+        }
+
+        @Override
+        public void received(int packetId, int qos, boolean dup, boolean retained, ByteBuf payload) {
+            Stamp stamp = Stamp.ofRun(payload, devices.run());
+            if (stamp == null || purpose == Purpose.SUBSCRIBE || !isSubscribed(stamp.flow())) {
+                violated("unexpected message");
+                return;
+            }
+            Integer flow = stamp.flow();
+            if (qos != 1) {
+                violated("message with QoS " + qos);
+            } else if (awaited.remove(flow)) {
+                leaveIfComplete();
+            } else if (!mayRepeat.remove(flow)) {
+                violated("message repeated");
+            }
+        }
+
+        private boolean isSubscribed(int flow) {
+            return devices.flows(device).contains(flow);
+        }
+
+        private void leaveIfComplete() {
+            if (awaited.isEmpty() && !isLeaving) {
+                after(purpose == Purpose.SUBSCRIBE ? 0 : lingerMillis, this::leave);
+            }
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            failed(reason);
+            if (purpose == Purpose.RECEIVE) {
+                mayRepeat.clear();
+                mayRepeat.addAll(devices.flows(device));
+                mayRepeat.removeAll(awaited);
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            if (!isLeaving) {
+                step.retried(reason);
+            }
+        }
+
+        @Override
+        public void violated(String how) {
+            hasFailed = true;
+            step.fault(device, how);
+            leave();
+        }
+
+        private void leave() {
+            if (!isLeaving) {
+                isLeaving = true;
+                cancelTimer();
+                var unused = mqtt.disconnect().thenRunAsync(this::end, servers.loop(slot));
+            }
+        }
+
+        private void end() {
+            step.ended(!hasFailed);
+            next(slot);
+        }
+    }
+}
