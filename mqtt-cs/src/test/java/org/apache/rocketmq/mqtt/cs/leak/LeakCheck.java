@@ -8,6 +8,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
 
-    private static final int ROUNDS = 3;
+    private static final long PATIENCE_MILLIS = 60_000;
 
     private static final Findings FINDINGS = new Findings();
 
@@ -58,16 +61,25 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
+    public void afterAll(ExtensionContext context) throws InterruptedException {
         assertThat(findings()).as("buffers leaked").isEmpty();
     }
 
-    /** The detector searches when a buffer is allocated, and finds leaked buffers after a garbage collection. */
-    static List<String> findings() {
-        for (int i = 0; i < ROUNDS; i++) {
-            System.gc();
-            PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
-        }
+    /**
+     * The detector searches when a buffer is allocated, and finds leaked buffers after a garbage collection. A collection
+     * takes longer than most test classes, so there is only one. A leak that it misses fails a later class.
+     */
+    static List<String> findings() throws InterruptedException {
+        collectGarbage();
+        PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
         return FINDINGS.take();
+    }
+
+    /** Returns when the JVM has queued a reference that this collection cleared. It queues those of leaks with it. */
+    private static void collectGarbage() throws InterruptedException {
+        ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+        Reference<Object> witness = new WeakReference<>(new Object(), cleared);
+        System.gc();
+        assertThat(cleared.remove(PATIENCE_MILLIS)).as("a cleared reference").isSameAs(witness);
     }
 }
