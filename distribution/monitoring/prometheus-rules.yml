@@ -208,6 +208,42 @@ groups:
           description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check flushDiskType and the replication.'
           help: docs/operation.md#alerts
 
+      - alert: MqttBrokerIndexStalled
+        expr: mqtt_broker_problems{cause="index_stalled"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers add no messages to their queues
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. See their logs, and check ulimit -n, vm.max_map_count and their disks.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttBrokerIndexBehind
+        expr: mqtt_broker_problems{cause="index_behind"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: RocketMQ brokers add messages to their queues late
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Check their processor time and disks.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttLightQueueQuota
+        expr: mqtt_broker_problems{cause="light_queue_quota"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: RocketMQ brokers have reached their quota of light queues
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Raise maxLmqConsumeQueueNum; with files, first ulimit -n and vm.max_map_count.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttFewLightQueues
+        expr: mqtt_broker_problems{cause="few_light_queues"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: RocketMQ brokers have little room for more light queues
+          description: '{{ $labels.instance }} sees {{ $value }}; bin/mqttctl status names them. Raise their limits, or keep light queues in RocksDB. bin/mqtt.sh check prints the steps.'
+          help: docs/operation.md#alerts
+
       - alert: MqttStoreRetries
         expr: increase(mqtt_store_retries_total[2m]) > 0
         for: 5m

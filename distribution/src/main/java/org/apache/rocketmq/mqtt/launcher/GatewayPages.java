@@ -46,7 +46,7 @@ record GatewayPages(
     }
 
     private Readiness brokerReadiness() {
-        return Readiness.ofBrokers(dataServer.isReady(), dataServer.takesMessages(), dataServer.hasLightQueues());
+        return Readiness.ofBrokers(dataServer.isReady(), dataServer.takesMessages(), dataServer.delivers());
     }
 
     String status() {

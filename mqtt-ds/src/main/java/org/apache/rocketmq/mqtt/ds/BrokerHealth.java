@@ -60,6 +60,7 @@ final class BrokerHealth implements BrokerListener {
         List<BrokerProblem> problems = new ArrayList<>();
         for (Broker broker : cluster.expected()) {
             problems.addAll(broker.problems());
+            cluster.lightQueueProblem(broker).ifPresent(problems::add);
             if (broker.takesMessages() && topics.isReadOnly(broker)) {
                 problems.add(new BrokerProblem(broker.name(), broker.address(), Cause.READ_ONLY, ""));
             }

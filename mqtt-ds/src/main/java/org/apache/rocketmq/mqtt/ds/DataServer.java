@@ -15,7 +15,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -55,6 +57,7 @@ import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
@@ -93,7 +96,7 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code broker/}, {@code feed/} and {@code topic/} are reserved for the data server
+     * @param bookmarks names with {@code broker/}, {@code feed/}, {@code queues/} and {@code topic/} are reserved
      */
     public record Metadata(
             RouteTable routes,
@@ -148,7 +151,13 @@ public final class DataServer implements AutoCloseable {
         this.routes = metadata.routes();
         this.gateways = metadata.gateways();
         this.bookmarks = metadata.bookmarks();
-        cluster = new Cluster(settings.nameServers(), settings.access(), metadata.bookmarks(), scheduler, meters);
+        cluster = new Cluster(
+                settings.nameServers(),
+                settings.access(),
+                settings.maxFileLightQueues(),
+                metadata.bookmarks(),
+                scheduler,
+                meters);
         Set<String> reserved = new HashSet<>(settings.reservedTopics());
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
         parents = new ParentTopics(settings.defaultParentTopic(), reserved);
@@ -203,7 +212,12 @@ public final class DataServer implements AutoCloseable {
                 metadata.bookmarks(),
                 metadata.retained(),
                 new LightQueueDispatcher(
-                        store::dispatch, queues, arrivals, cluster.routes()::hasLightQueues, scheduler, meters),
+                        store::dispatch,
+                        queues,
+                        this::onArrivalFromService,
+                        cluster.routes()::hasLightQueues,
+                        scheduler,
+                        meters),
                 scheduler,
                 meters);
     }
@@ -228,6 +242,13 @@ public final class DataServer implements AutoCloseable {
         return store.storeNotices(node, notices);
     }
 
+    /** A service that names a light queue creates it, too. */
+    private void onArrivalFromService(
+            QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
+        cluster.onLightQueueUse(queue);
+        arrivals.onArrival(queue, broker, position, content, source);
+    }
+
     /** A method, since the reader is created after the classes that call it. */
     private CompletionStage<Void> startReading(TopicFilter filter) {
         return backend.startReading(filter);
@@ -239,6 +260,10 @@ public final class DataServer implements AutoCloseable {
         try {
             cluster.start(refreshMillis).toCompletableFuture().get(patience.toMillis(), TimeUnit.MILLISECONDS);
             Stages.all(ownTopics().stream().map(this::findOrCreate).toList())
+                    .toCompletableFuture()
+                    .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            startProblem = "the metadata does not return the number of light queues";
+            cluster.watchLightQueues(routes, settings.dispatchTopic())
                     .toCompletableFuture()
                     .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
@@ -345,6 +370,11 @@ public final class DataServer implements AutoCloseable {
 
     public boolean hasLightQueues() {
         return cluster.hasLightQueues();
+    }
+
+    /** Whether a broker has light queues, and adds new messages to them. */
+    public boolean delivers() {
+        return cluster.delivers();
     }
 
     /** The unmet requirements of all brokers, the most severe first. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
@@ -30,6 +31,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param awaitSlave whether to acknowledge a message only when a slave has it, too
  * @param deliverFromMemory whether subscribers get messages before they are read back from the broker
  * @param brokerChoice which messages are stored on the same broker
+ * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -51,7 +53,8 @@ public record StoreSettings(
         Duration refreshInterval,
         boolean awaitSlave,
         boolean deliverFromMemory,
-        BrokerChoice brokerChoice) {
+        BrokerChoice brokerChoice,
+        int maxFileLightQueues) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -64,6 +67,7 @@ public record StoreSettings(
             throw new IllegalArgumentException("nameServers: none (expected: at least one host:port)");
         }
         atLeast("topicQueues", topicQueues, 1);
+        atLeast("maxFileLightQueues", maxFileLightQueues, 1);
         atLeast("sendTimeout in ms", sendTimeout.toMillis(), 1);
         atLeast("storeTimeout in ms", storeTimeout.toMillis(), 0);
         atLeast("pullHold in ms", pullHold.toMillis(), 1);
@@ -71,6 +75,52 @@ public record StoreSettings(
         atLeast("pendingMemory in bytes", pendingMemory, 1 << 16);
         atLeast("sweepInterval in ms", sweepInterval.toMillis(), 1);
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
+    }
+
+    /** With the default budget of light queues. */
+    public StoreSettings(
+            List<String> nameServers,
+            ClusterAccess access,
+            String defaultParentTopic,
+            String dispatchTopic,
+            String retryTopic,
+            String notifyRetryTopic,
+            Set<String> reservedTopics,
+            boolean autoCreateTopics,
+            int topicQueues,
+            Set<String> feedTopics,
+            Duration sendTimeout,
+            Duration storeTimeout,
+            Duration pullHold,
+            long windowMemory,
+            long pendingMemory,
+            Duration sweepInterval,
+            Duration refreshInterval,
+            boolean awaitSlave,
+            boolean deliverFromMemory,
+            BrokerChoice brokerChoice) {
+        this(
+                nameServers,
+                access,
+                defaultParentTopic,
+                dispatchTopic,
+                retryTopic,
+                notifyRetryTopic,
+                reservedTopics,
+                autoCreateTopics,
+                topicQueues,
+                feedTopics,
+                sendTimeout,
+                storeTimeout,
+                pullHold,
+                windowMemory,
+                pendingMemory,
+                sweepInterval,
+                refreshInterval,
+                awaitSlave,
+                deliverFromMemory,
+                brokerChoice,
+                LightQueueBudget.DEFAULT_IN_FILES);
     }
 
     /** With the default choice of brokers. */

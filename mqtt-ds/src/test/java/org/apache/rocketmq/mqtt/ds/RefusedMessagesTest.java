@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMq;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
@@ -168,21 +169,29 @@ final class RefusedMessagesTest {
     }
 
     @Test
-    void storesMessagesInExistingLightQueuesWhenTheirLimitIsReached() throws Exception {
+    void holdsBackOnlyMessagesThatNeedANewLightQueueWhileTheQuotaIsReached() throws Exception {
         Subscriber known = GATEWAY.subscribe(topic + "/x");
         append(Payload.ofUtf8("one")).get(20, SECONDS);
         await().atMost(20, SECONDS).until(() -> known.received().size() == 1);
         configure("enableLmqQuota", "true", "maxLmqConsumeQueueNum", "1");
+        Subscriber added;
+        CompletableFuture<Void> third;
         try {
-            Subscriber refused = GATEWAY.subscribe(topic + "/+");
             append(Payload.ofUtf8("two")).get(20, SECONDS);
-            await().atMost(20, SECONDS).until(() -> known.received().size() == 2);
-            assertThat(refused.received()).isEmpty();
-            assertThat(GATEWAY.meters.discarded("light_queue_quota")).isEqualTo(1);
-            refused.close();
+            added = GATEWAY.subscribe(topic + "/+");
+            third = append(Payload.ofUtf8("three"));
+            await().atMost(20, SECONDS)
+                    .untilAsserted(() -> assertThat(GATEWAY.server.problems())
+                            .extracting(BrokerProblem::cause)
+                            .contains(BrokerProblem.Cause.LIGHT_QUEUE_QUOTA));
+            assertThat(third).isNotCompleted();
         } finally {
             configure("enableLmqQuota", "false", "maxLmqConsumeQueueNum", "2000000");
         }
+        third.get(20, SECONDS);
+        await().atMost(20, SECONDS)
+                .until(() -> known.received().size() == 3 && !added.received().isEmpty());
+        added.close();
         known.close();
     }
 

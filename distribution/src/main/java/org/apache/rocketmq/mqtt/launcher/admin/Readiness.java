@@ -32,7 +32,7 @@ public record Readiness(boolean ready, String reason) {
      *
      * @param areKnown whether a name server answers and knows a broker
      * @param store whether a broker stores messages
-     * @param deliver whether a broker has light queues
+     * @param deliver whether a broker has light queues, and adds new messages to them
      */
     public static Readiness ofBrokers(boolean areKnown, boolean store, boolean deliver) {
         if (!areKnown) {

@@ -58,6 +58,10 @@ final class RocketMqKeys {
                     "brokerBy", "firstLevel", Syntax.oneOf("firstLevel", "publisher", "topic"))
             .describe(
                     "With several brokers: which messages share a broker, and so keep their order. `publisher` and `topic` spread one first level over all brokers.");
+    static final Key<Integer> MAX_FILE_LIGHT_QUEUES = STORAGE.key(
+                    "maxFileLightQueues", "15000", Syntax.number(1, 10_000_000))
+            .describe(
+                    "Light queues that a broker can hold if it keeps each in a file. Keep it at least 5,000 below the broker's `ulimit -n` and `vm.max_map_count`.");
     static final Key<Duration> PULL_HOLD = STORAGE.key("pullHoldMs", "5000", Syntax.millis(100, 30_000))
             .describe("How long a broker may hold a pull request while there is no new message.");
     static final Key<Long> WINDOW_MEMORY = STORAGE.key("windowMemoryBytes", "0", Syntax.bytes(1 << 16))

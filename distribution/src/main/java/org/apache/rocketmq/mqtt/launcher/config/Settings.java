@@ -232,7 +232,8 @@ public record Settings(
                     case "publisher" -> BrokerChoice.PUBLISHER;
                     case "topic" -> BrokerChoice.TOPIC;
                     default -> BrokerChoice.FIRST_LEVEL;
-                });
+                },
+                checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES));
     }
 
     private static ConnectSettings connect(Validation checked, List<Listener> listeners) {

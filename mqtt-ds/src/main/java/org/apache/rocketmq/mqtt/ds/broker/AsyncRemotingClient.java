@@ -173,7 +173,8 @@ final class AsyncRemotingClient implements AutoCloseable {
         }
         String server = address == null ? NAME_SERVER : address;
         RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
-        request.setSerializeTypeCurrentRPC(SerializeType.ROCKETMQ);
+        // The binary header has only 16 bits for the code.
+        request.setSerializeTypeCurrentRPC(code > Short.MAX_VALUE ? SerializeType.JSON : SerializeType.ROCKETMQ);
         request.setBody(body);
         long sentNanos = System.nanoTime();
         long lostNanos = sentNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + LOST_CALL_MILLIS);

@@ -36,8 +36,11 @@ public final class Broker {
     final LogDoubts doubts = new LogDoubts();
     volatile LogEndRequest logEndRequest = LogEndRequest.RUNTIME_INFO;
     final Symptoms symptoms = new Symptoms();
+    final IndexLag index = new IndexLag();
+    final LightQueueUse lightQueues = new LightQueueUse();
     final ReplicaChoice replicas = new ReplicaChoice();
     volatile long generationWithoutLoss; // the latest one that this node started only as a precaution
+    volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
 
     private final String name;
@@ -186,6 +189,11 @@ public final class Broker {
     /** Whether messages can be sent to the broker, as far as is known. */
     public boolean takesMessages() {
         return hasMaster() && !isLeftOut();
+    }
+
+    /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
+    boolean delivers() {
+        return capabilities().hasLightQueues() && !index.isStalled();
     }
 
     /** Whether the master answers, as far as is known. It may refuse to store messages. */

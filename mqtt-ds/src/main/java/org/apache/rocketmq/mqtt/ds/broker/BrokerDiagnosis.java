@@ -23,6 +23,11 @@ final class BrokerDiagnosis {
         } else if (broker.symptoms.lateSends().isLong(nowNanos)) {
             problems.add(problem(broker, Cause.SLOW, "it needs more than a second for each message"));
         }
+        if (broker.answers() && broker.index.isStalled()) {
+            problems.add(problem(broker, Cause.INDEX_STALLED, ""));
+        } else if (broker.answers() && broker.index.isBehind()) {
+            problems.add(problem(broker, Cause.INDEX_BEHIND, ""));
+        }
         List<Replica> slaves = broker.slaves();
         if (!broker.answers() && !slaves.isEmpty() && broker.replicas.willing(slaves) == null) {
             problems.add(problem(broker, Cause.SLAVE_REFUSES, ""));

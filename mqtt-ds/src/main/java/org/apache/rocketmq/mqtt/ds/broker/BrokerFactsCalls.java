@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
@@ -12,9 +13,10 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.GetBrokerLiteInfoResponseBody;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 
-/** Collects the {@link BrokerFacts} of a server with three requests that change nothing. */
+/** Collects the {@link BrokerFacts} of a server with requests that change nothing. */
 record BrokerFactsCalls(AsyncRemotingClient client) {
 
     /** Always empty. All gateways use the same queue, since a pull makes the broker keep the queue in memory. */
@@ -36,10 +38,36 @@ record BrokerFactsCalls(AsyncRemotingClient client) {
     private CompletionStage<BrokerFacts> ask(BrokerFacts.Server server, CompletionStage<String> version) {
         String address = server.address();
         CompletionStage<RemotingCommand> settings = client.call(address, RequestCode.GET_BROKER_CONFIG, null);
-        CompletionStage<RemotingCommand> pull = client.call(
-                address, RequestCode.PULL_MESSAGE, RequestHeaders.pull(EMPTY_QUEUE, 0, PullFilter.ALL, 0, 1, 0));
+        CompletionStage<RemotingCommand> pull = pullEmptyQueue(address);
         return version.thenCompose(known ->
                 settings.thenCombine(pull, (configuration, pulled) -> facts(server, known, configuration, pulled)));
+    }
+
+    private CompletionStage<RemotingCommand> pullEmptyQueue(String address) {
+        return client.call(
+                address, RequestCode.PULL_MESSAGE, RequestHeaders.pull(EMPTY_QUEUE, 0, PullFilter.ALL, 0, 1, 0));
+    }
+
+    CompletionStage<LightQueuePull> pull(String address, String version) {
+        return pullEmptyQueue(address).thenApply(response -> pullResult(version, response));
+    }
+
+    /** @param quota {@code maxLmqConsumeQueueNum}, even if the broker does not enforce it */
+    record LightQueueCount(long queues, long quota) {}
+
+    /** Empty if the broker does not tell it. Fails if it is busy, or does not answer. */
+    CompletionStage<Optional<LightQueueCount>> lightQueueCount(String address) {
+        return client.call(address, RequestCode.GET_BROKER_LITE_INFO, null).thenApply(response -> {
+            if (response.getCode() == ResponseCode.SYSTEM_BUSY) {
+                throw AsyncRemotingClient.refusal("light queues of " + address, response);
+            }
+            if (!AsyncRemotingClient.isSuccess(response) || response.getBody() == null) {
+                return Optional.empty();
+            }
+            GetBrokerLiteInfoResponseBody info =
+                    RemotingSerializable.decode(response.getBody(), GetBrokerLiteInfoResponseBody.class);
+            return Optional.of(new LightQueueCount(info.getCurrentLmqNum(), info.getMaxLmqNum()));
+        });
     }
 
     private static BrokerFacts facts(

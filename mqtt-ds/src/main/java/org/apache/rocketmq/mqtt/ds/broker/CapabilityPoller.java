@@ -11,6 +11,8 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
+import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,8 +52,26 @@ final class CapabilityPoller {
             Poll last = polls.get(broker);
             if (last != null && System.nanoTime() - last.dueNanos() > 0) {
                 CompletionStage<Void> unused = ask(broker, last);
+            } else if (broker.lightQueues.hasReachedQuota()) {
+                CompletionStage<Void> unused = checkQuota(broker);
             }
         }
+    }
+
+    /** Asks RocketMQ 4.9 whether it reads light queues: above its quota, it still accepts each send. Never fails. */
+    CompletionStage<Void> checkQuota(Broker broker) {
+        Poll last = polls.get(broker);
+        LightQueueBudget budget = broker.lightQueues.budget;
+        if (last == null || budget == null || !budget.stopsReads()) {
+            return CompletableFuture.completedStage(null);
+        }
+        LightQueuePull change = budget.isExceeded() ? LightQueuePull.ANSWERED : LightQueuePull.TOO_MANY_QUEUES;
+        return calls.pull(broker.address(), last.version())
+                .thenCompose(pull -> pull == change ? ask(broker, last) : CompletableFuture.completedStage(null))
+                .exceptionally(fault -> {
+                    LOG.debug("broker={} does not tell whether it reads light queues: {}", broker, fault.toString());
+                    return null;
+                });
     }
 
     private CompletionStage<Void> ask(Broker broker, Poll last) {
@@ -62,6 +82,8 @@ final class CapabilityPoller {
             if (fault == null) {
                 BrokerCapabilities now = BrokerCapabilities.of(facts);
                 broker.mayUseDLedger = !facts.hasConfiguration() || facts.isOn("enableDLegerCommitLog");
+                broker.isRocketMq = facts.release().isPresent();
+                broker.lightQueues.budget = LightQueueBudget.of(facts);
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());

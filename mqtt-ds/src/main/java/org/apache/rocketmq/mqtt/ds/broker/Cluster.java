@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,13 +14,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,14 +53,27 @@ public final class Cluster implements AutoCloseable {
     private final ClusterChoice choice;
     private final TopicRoutes routes;
     private final CreatedTopics createdTopics;
+    private final LightQueueBudgets budgets;
     private final BrokerListeners listener = new BrokerListeners();
     private volatile boolean nameServerAnswers;
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
+    private volatile @Nullable RepeatingTask watching;
 
-    /** @param bookmarks stores the state of the commit logs and the created topics, for all nodes */
+    /** With the default budget for brokers that keep light queues in files. */
     public Cluster(
             List<String> nameServers, ClusterAccess access, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
+        this(nameServers, access, LightQueueBudget.DEFAULT_IN_FILES, bookmarks, scheduler, meters);
+    }
+
+    /** @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes */
+    public Cluster(
+            List<String> nameServers,
+            ClusterAccess access,
+            int maxFileLightQueues,
+            Bookmarks bookmarks,
+            Scheduler scheduler,
+            Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
         sends = new AsyncRemotingClient(nameServers, access, this::sendConnectionClosed);
@@ -71,7 +90,20 @@ public final class Cluster implements AutoCloseable {
         createdTopics = new CreatedTopics(bookmarks);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
         epochs = new EpochWatch(calls.admin(), commitLogs);
+        budgets = new LightQueueBudgets(
+                brokers,
+                new BrokerFactsCalls(pulls),
+                new LightQueueCensus(bookmarks),
+                maxFileLightQueues,
+                scheduler,
+                meters);
         meters.gauge("mqtt_brokers_left_out", () -> away().size());
+        meters.gauge(
+                "mqtt_broker_index_lag_ms",
+                () -> answering().stream()
+                        .mapToLong(broker -> broker.index.lagMillis())
+                        .max()
+                        .orElse(0));
     }
 
     /** A method, since the tracker is created after the classes that call it. */
@@ -141,6 +173,40 @@ public final class Cluster implements AutoCloseable {
         });
     }
 
+    /**
+     * Starts to count the light queues of brokers and to watch their indexes. To be called after {@link #start}, and
+     * completed before the first send.
+     *
+     * @param topic one that the gateway may send to
+     */
+    public CompletionStage<Void> watchLightQueues(RouteTable subscribed, String topic) {
+        IndexWatch indexes = new IndexWatch(calls, commitLogs, topic);
+        watching = scheduler.every(IndexWatch.INTERVAL_MILLIS, () -> {
+            for (Broker broker : answering()) {
+                CompletionStage<Void> unused = indexes.check(broker);
+            }
+        });
+        calls.sends()
+                .awaitNewQueues(
+                        broker -> new NewLightQueues(broker, calls::readableEnd, budgets::updateSoon, scheduler));
+        return budgets.start(subscribed, store.hadEarlierRun());
+    }
+
+    /** The room at the broker that has the least. It includes each {@link #onLightQueueUse} at once. Cheap. */
+    public LightQueueRoom lightQueueRoom() {
+        return budgets.room();
+    }
+
+    /** A message names this light queue, so a broker may create it. Cheap, and harmless if it is repeated. */
+    public void onLightQueueUse(QueueName queue) {
+        budgets.onUse(queue.value());
+    }
+
+    /** Empty while the broker has enough room for light queues. */
+    public Optional<BrokerProblem> lightQueueProblem(Broker broker) {
+        return budgets.problemOf(broker);
+    }
+
     /** Why {@link #start} has not completed, for the operator. */
     public String describeProblem() {
         return "name server " + String.join(";", nameServers)
@@ -165,6 +231,7 @@ public final class Cluster implements AutoCloseable {
                             List<Broker> returned = brokers.list(members.servers(), answering);
                             missing.save();
                             calls.capabilities.repeat(answering());
+                            budgets.poll();
                             return commitLogs
                                     .adopt(brokers.all())
                                     .thenCompose(adopted -> poll())
@@ -282,6 +349,12 @@ public final class Cluster implements AutoCloseable {
                 || possible.stream().anyMatch(broker -> broker.capabilities().hasLightQueues());
     }
 
+    /** Like {@link #hasLightQueues}, without the brokers whose index stands still. */
+    public boolean delivers() {
+        Collection<Broker> possible = possible();
+        return possible.isEmpty() || possible.stream().anyMatch(Broker::delivers);
+    }
+
     public List<Finding> findings() {
         return possible().stream()
                 .flatMap(broker -> broker.capabilities().findings().stream())
@@ -299,11 +372,12 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (RepeatingTask task : Arrays.asList(refreshing, saving)) {
+        for (RepeatingTask task : Arrays.asList(refreshing, saving, watching)) {
             if (task != null) {
                 task.stop();
             }
         }
+        budgets.close();
         unavailable.close();
         commitLogs.close();
         pulls.close();

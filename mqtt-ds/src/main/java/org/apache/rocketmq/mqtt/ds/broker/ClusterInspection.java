@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 
@@ -23,6 +24,13 @@ public final class ClusterInspection implements AutoCloseable {
     /** Fails with category RETRY if the server does not answer. */
     public CompletionStage<BrokerFacts> facts(BrokerFacts.Server server) {
         return new BrokerFactsCalls(client).ask(server);
+    }
+
+    /** The number of a server's light queues; empty if it does not tell. */
+    public CompletionStage<Optional<Long>> lightQueueCount(BrokerFacts.Server server) {
+        return new BrokerFactsCalls(client)
+                .lightQueueCount(server.address())
+                .thenApply(count -> count.map(BrokerFactsCalls.LightQueueCount::queues));
     }
 
     public TrialCalls trials() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -15,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -27,10 +29,15 @@ public final class SendCalls {
     private static final long UNKNOWN_POSITION = -1;
     private static final int QUEUES_OF_NEW_TOPIC = 4;
 
+    private static final SendResponse NOT_INDEXED =
+            new SendResponse(SendResult.FAILED, UNKNOWN_POSITION, "stored, but not added to its light queues");
+
     private static final Payload TRIAL_BODY = Payload.of(new byte[] {0});
 
     private final BrokerConnections connections;
     private final SendMonitor monitor;
+    private final Map<Broker, NewLightQueues> newQueues = new ConcurrentHashMap<>();
+    private volatile @Nullable Function<Broker, NewLightQueues> newQueuesOf;
 
     /** @param properties include UNIQ_KEY */
     public record Content(Map<String, String> properties, Payload body) {}
@@ -53,6 +60,11 @@ public final class SendCalls {
         connections.unavailable.tryWith(broker -> trial(queues.apply(broker), timeoutMillis));
     }
 
+    /** From now on, the first message of a light queue in a file counts as stored only when that queue exists. */
+    void awaitNewQueues(Function<Broker, NewLightQueues> ofBroker) {
+        newQueuesOf = ofBroker;
+    }
+
     private CompletionStage<Boolean> trial(@Nullable QueueAddress queue, long timeoutMillis) {
         if (queue == null) {
             return CompletableFuture.completedStage(true);
@@ -63,8 +75,16 @@ public final class SendCalls {
                 .thenApply(response -> monitor.failureOf(response.result(), response.detail()) == null);
     }
 
-    /** Stores a message. Fails with category RETRY if the broker does not answer. */
+    /**
+     * Stores a message. Fails with category RETRY if the broker does not answer, or if the message has light queues and
+     * the broker's index stands still.
+     */
     public CompletionStage<SendResponse> send(QueueAddress queue, Content message, long timeoutMillis) {
+        String lightQueues = message.properties().get(MessageProperties.DISPATCH_LIST);
+        if (lightQueues != null && queue.broker().index.isStalled()) {
+            return CompletableFuture.failedStage(AsyncRemotingClient.notSent(
+                    queue.broker() + " has an index that stands still, but the message has subscribers"));
+        }
         SendMessageRequestHeaderV2 header =
                 RequestHeaders.send(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, message.properties());
         return call(
@@ -73,7 +93,20 @@ public final class SendCalls {
                         header,
                         message.body().bytes(),
                         timeoutMillis)
-                .thenApply(response -> responses(queue.broker(), response, 1).get(0));
+                .thenApply(response -> responses(queue, response, 1).get(0))
+                .thenCompose(response -> lightQueues == null || !response.isStored()
+                        ? CompletableFuture.completedStage(response)
+                        : mayBeDelivered(queue.broker(), lightQueues, response.position())
+                                .thenApply(may -> may ? response : NOT_INDEXED));
+    }
+
+    private CompletionStage<Boolean> mayBeDelivered(Broker broker, String lightQueues, long position) {
+        Function<Broker, NewLightQueues> ofBroker = newQueuesOf;
+        LightQueueBudget budget = broker.lightQueues.budget;
+        boolean opensFiles = budget != null && budget.isInFiles() && broker.isRocketMq;
+        return ofBroker != null && opensFiles && broker.delivers()
+                ? newQueues.computeIfAbsent(broker, ofBroker).await(lightQueues, position)
+                : CompletableFuture.completedStage(!broker.index.isStalled());
     }
 
     /**
@@ -87,7 +120,7 @@ public final class SendCalls {
                 RequestHeaders.sendBatch(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC);
         byte[] body = BatchBody.encode(messages, added);
         return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, timeoutMillis)
-                .thenApply(response -> responses(queue.broker(), response, messages.size()));
+                .thenApply(response -> responses(queue, response, messages.size()));
     }
 
     private CompletionStage<RemotingCommand> call(
@@ -114,7 +147,8 @@ public final class SendCalls {
         return SendResult.of(response.getCode(), response.getRemark(), broker.mayUseDLedger);
     }
 
-    private static List<SendResponse> responses(Broker broker, RemotingCommand response, int count) {
+    private static List<SendResponse> responses(QueueAddress queue, RemotingCommand response, int count) {
+        Broker broker = queue.broker();
         SendResult result = resultOf(broker, response);
         if (result.stored() != IsStored.YES) {
             String detail = "code " + response.getCode() + ", " + response.getRemark();
@@ -132,6 +166,10 @@ public final class SendCalls {
         for (String id : ids) {
             long queueOffset = first == null ? -1 : Long.parseLong(first) + responses.size();
             responses.add(new SendResponse(result, positionOf(broker, id), queueOffset, ""));
+        }
+        SendResponse last = responses.get(count - 1);
+        if (last.position() != UNKNOWN_POSITION && last.queueOffset() >= 0) {
+            broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), System.nanoTime()));
         }
         return responses;
     }

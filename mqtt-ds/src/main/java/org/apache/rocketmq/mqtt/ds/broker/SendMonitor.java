@@ -30,6 +30,9 @@ final class SendMonitor {
     void answered(Broker broker, SendResult result, @Nullable String remark, long sentNanos, long nowNanos) {
         Symptoms symptoms = broker.symptoms;
         symptoms.timeouts().end();
+        if (result == SendResult.NO_MORE_LIGHT_QUEUES) {
+            broker.lightQueues.reachedQuota(nowNanos);
+        }
         Failure failure = failureOf(result, remark);
         if (failure != null) {
             symptoms.refusals().add(nowNanos);

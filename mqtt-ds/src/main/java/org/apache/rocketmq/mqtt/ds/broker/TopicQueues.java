@@ -19,8 +19,8 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
 
     /**
      * The queue for the messages of an MQTT topic; null if none is writable. Selects the broker by rendezvous hashing,
-     * so a broker that joins or leaves only moves its own share of the topics. Prefers brokers that take messages, have
-     * light queues, and reported the end of their commit log.
+     * so a broker that joins or leaves only moves its own share of the topics. Prefers brokers that take messages,
+     * deliver them, have room for light queues, and reported the end of their commit log.
      */
     public @Nullable QueueAddress home(int hash) {
         return home(hash, hash);
@@ -48,7 +48,8 @@ public record TopicQueues(List<QueueAddress> readable, List<QueueAddress> writab
         if (!broker.takesMessages()) {
             return 0;
         }
-        return (broker.capabilities().hasLightQueues() ? 3 : 1) + (broker.hasFirstMark() ? 1 : 0);
+        int delivery = !broker.delivers() ? 1 : broker.lightQueues.refusesNewQueues() ? 3 : 5;
+        return delivery + (broker.hasFirstMark() ? 1 : 0);
     }
 
     /** The rank of a broker for a hash; the same on every node. */

@@ -3,11 +3,15 @@ package org.apache.rocketmq.mqtt.ds.capability;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** What a master or slave reports about itself; empty if unknown. {@code refusal}: the rejected request and why. */
 public record BrokerFacts(
         Server server, String version, Map<String, String> configuration, LightQueuePull pull, String refusal) {
+
+    /** RocketMQ's default of {@code maxLmqConsumeQueueNum}. */
+    static final int DEFAULT_QUOTA = 20_000;
 
     /** A master (id 0) or slave of a broker, at {@code host:port}. */
     public record Server(String cluster, String broker, long id, String address) {
@@ -80,6 +84,26 @@ public record BrokerFacts(
         return isOf4
                 || (number("inSyncReplicas") > 1
                         && (!isOn("enableAutoInSyncReplicas") || number("minInSyncReplicas") > 1));
+    }
+
+    /** False for RocksDB, alone or beside the files of other topics: see {@code CombineConsumeQueueStore} of RocketMQ. */
+    public boolean keepsLightQueuesInFiles() {
+        boolean isCombined = isOn("rocksdbCQDoubleWriteEnable")
+                && (isOn("combineCQUseRocksdbForLmq") || isRocksDb("combineCQLoadingCQTypes"));
+        return !isCombined && !isRocksDb("storeType");
+    }
+
+    private boolean isRocksDb(String key) {
+        return setting(key).orElse("").equalsIgnoreCase("defaultRocksDB");
+    }
+
+    /** The quota of light queues, if the broker enforces it. RocketMQ 4.9 always does. */
+    public OptionalLong lightQueueQuota() {
+        String key = "maxLmqConsumeQueueNum";
+        boolean isOf4 = release().filter(known -> known.isBefore(5, 0, 0)).isPresent();
+        return isOf4 || isOn("enableLmqQuota")
+                ? OptionalLong.of(setting(key).isPresent() ? number(key) : DEFAULT_QUOTA)
+                : OptionalLong.empty();
     }
 
     public Optional<BrokerVersion> release() {

@@ -18,7 +18,7 @@ public enum Requirement {
     DISPATCH("messages are put into light queues", facts -> switchedOff(facts, "enableMultiDispatch")),
     COMMIT_LOG("a commit log that knows light queues", Requirement::commitLog),
     QUEUE_STORE("a store that knows light queues", Requirement::queueStore),
-    QUEUE_LIMIT("room for light queues", Requirement::queueLimit),
+    QUEUE_LIMIT("a quota with room for light queues", Requirement::queueLimit),
     PERMISSION("a brokerPermission for reading and writing", Requirement::permission),
     ACCESS("rights of the gateway's user", Requirement::access),
     KEY_INDEX("an index of keys", Requirement::keyIndex),
@@ -28,8 +28,8 @@ public enum Requirement {
     RETENTION("messages are kept for absent devices", Requirement::retention),
     LOCAL_LOG("messages stay on the broker's disk", Requirement::localLog);
 
-    /** Expected limit of light queues: more than any deployment needs, since a light queue costs little. */
-    static final int LIGHT_QUEUES_EXPECTED = 2_000_000;
+    /** A light queue in RocksDB costs little. One in a file does not, so RocketMQ's default is enough there. */
+    private static final int QUOTA_IN_ROCKSDB = 2_000_000;
 
     /** As in RocketMQ's sample settings; its default is 72. */
     private static final int HOURS_EXPECTED = 48;
@@ -133,17 +133,15 @@ public enum Requirement {
     private static Optional<Finding> queueLimit(BrokerFacts facts) {
         String key = "maxLmqConsumeQueueNum";
         String limit = valueOf(facts, key);
-        String expected = String.valueOf(LIGHT_QUEUES_EXPECTED);
+        long quota = facts.lightQueueQuota().orElse(Long.MAX_VALUE);
         if (facts.pull() == LightQueuePull.TOO_MANY_QUEUES) {
+            long more = Math.max(BrokerFacts.DEFAULT_QUOTA, 2 * facts.number(key));
             String why = "the broker has more light queues than that and reads none of them, ";
-            return noDelivery(facts, key, limit, expected, why);
+            return noDelivery(facts, key, limit, more + " if it may open so many files", why);
         }
-        boolean isLimited = facts.isOn("enableLmqQuota")
-                || facts.release().map(release -> release.isBefore(5, 0, 0)).orElse(false);
-        String meaning = "devices receive nothing once their subscriptions need more light queues than that";
-        return isLimited && number(limit, LIGHT_QUEUES_EXPECTED) < LIGHT_QUEUES_EXPECTED
-                ? advice(facts, key, limit, expected, meaning)
-                : Optional.empty();
+        int expected = facts.keepsLightQueuesInFiles() ? BrokerFacts.DEFAULT_QUOTA : QUOTA_IN_ROCKSDB;
+        String meaning = "messages are refused once subscriptions need more light queues than that";
+        return quota < expected ? advice(facts, key, limit, String.valueOf(expected), meaning) : Optional.empty();
     }
 
     private static Optional<Finding> permission(BrokerFacts facts) {

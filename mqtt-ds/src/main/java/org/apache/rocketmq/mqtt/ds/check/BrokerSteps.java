@@ -56,16 +56,17 @@ final class BrokerSteps {
     }
 
     /** What the operator has to do first, so that the settings do not harm the broker. */
-    private static List<String> precautions(List<Finding> settings) {
-        return settings.stream().anyMatch(finding -> "maxLmqConsumeQueueNum".equals(finding.key()))
+    private static List<String> precautions(BrokerFacts facts, List<Finding> settings) {
+        return facts.keepsLightQueuesInFiles()
+                        && settings.stream().anyMatch(finding -> "maxLmqConsumeQueueNum".equals(finding.key()))
                 ? List.of(
                         "Each light queue with messages costs the broker an open file and a memory map.",
-                        "First raise its ulimit -n and vm.max_map_count by the number of topic filters that you expect.")
+                        "First make sure that its ulimit -n and vm.max_map_count are well above the new quota.")
                 : List.of();
     }
 
     private static List<String> restart(BrokerFacts facts, List<Finding> settings, String nameServers) {
-        List<String> lines = new ArrayList<>(precautions(settings));
+        List<String> lines = new ArrayList<>(precautions(facts, settings));
         lines.add("Stop the broker, and wait until its process has ended: it writes the positions when it stops.");
         copyOfPositions(facts).ifPresent(copy -> {
             lines.add("On its host, before it starts again, copy the positions of all consumer groups:");
@@ -104,7 +105,7 @@ final class BrokerSteps {
     }
 
     private static List<String> update(BrokerFacts facts, List<Finding> settings, String nameServers) {
-        List<String> lines = new ArrayList<>(precautions(settings));
+        List<String> lines = new ArrayList<>(precautions(facts, settings));
         lines.add("Commands that take effect at once:");
         settings.forEach(finding -> lines.add("  bin/mqadmin updateBrokerConfig -n " + nameServers + " -b "
                 + facts.server().address() + " -k " + finding.key() + " -v " + value(finding)));

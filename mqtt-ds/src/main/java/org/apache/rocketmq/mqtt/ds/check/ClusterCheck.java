@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.ds.check.BrokerSteps.Denial;
 import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 import org.apache.rocketmq.mqtt.ds.check.Report.Section;
 import org.apache.rocketmq.mqtt.ds.check.Report.Step;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 
 /** Checks all brokers of a cluster with the settings of a gateway. One thread uses it, and waits for the brokers. */
 public final class ClusterCheck {
@@ -94,6 +95,9 @@ public final class ClusterCheck {
         for (Requirement requirement : Requirement.values()) {
             rows.add(row(requirement, known));
         }
+        if (known.hasConfiguration()) {
+            rows.add(LightQueueAdvice.row(known, lightQueueCount(known), settings.maxFileLightQueues()));
+        }
         if (findings.stream().anyMatch(finding -> Finding.ACCESS.equals(finding.key()))) {
             denied.putIfAbsent(known.server().cluster(), new Denial(known, known.refusal()));
         }
@@ -104,6 +108,16 @@ public final class ClusterCheck {
             tryMessage(known, Finding.allowDelivery(findings), rows);
         }
         return new Section("broker " + known.server() + ", RocketMQ " + known.versionText(), rows);
+    }
+
+    private Optional<Long> lightQueueCount(BrokerFacts known) {
+        try {
+            return LightQueueBudget.of(known).tellsCount()
+                    ? Answers.to(() -> inspection.lightQueueCount(known.server()))
+                    : Optional.empty();
+        } catch (GatewayException e) {
+            return Optional.empty(); // the row says that the number is not known
+        }
     }
 
     private static Row row(Requirement requirement, BrokerFacts known) {
@@ -164,6 +178,7 @@ public final class ClusterCheck {
         for (BrokerFacts each : slavesFirst) {
             BrokerSteps.settings(each, Requirement.checkAll(each), addresses).ifPresent(steps::add);
         }
+        slavesFirst.forEach(each -> LightQueueAdvice.toRocksDb(each).ifPresent(steps::add));
         List<String> others = facts.values().stream()
                 .flatMap(each -> BrokerSteps.others(Requirement.checkAll(each)).stream())
                 .collect(Collectors.toList());

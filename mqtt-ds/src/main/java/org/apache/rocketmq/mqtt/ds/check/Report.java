@@ -23,7 +23,11 @@ record Report(List<Section> sections, List<Step> steps) {
     record Row(String mark, String requirement, String detail) {
 
         static Row passed(String requirement) {
-            return new Row("ok", requirement, "");
+            return passed(requirement, "");
+        }
+
+        static Row passed(String requirement, String detail) {
+            return new Row("ok", requirement, detail);
         }
 
         static Row failed(String requirement, String detail) {

@@ -32,7 +32,23 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
         LOST_MESSAGES(
                 "has lost messages in the last hour",
                 "Devices cannot get them. See its log. To prevent it: flushDiskType=SYNC_FLUSH, and slaves that"
-                        + " confirm each message");
+                        + " confirm each message"),
+        INDEX_STALLED(
+                "has an index that stands still",
+                "Messages for subscribers go to other brokers, or are refused. If its log says \"Too many open files\""
+                        + " or \"Map failed\", raise its ulimit -n and vm.max_map_count, and keep maxFileLightQueues"
+                        + " below both. Otherwise check its disk"),
+        INDEX_BEHIND(
+                "has an index that is more than 10 s behind",
+                "Subscribers get messages late. Check its processor time and disk, or add a broker"),
+        LIGHT_QUEUE_QUOTA(
+                "has reached its quota of light queues",
+                "Messages that it could not deliver go to other brokers, or are refused. Raise its"
+                        + " maxLmqConsumeQueueNum; with files, first its ulimit -n and vm.max_map_count"),
+        FEW_LIGHT_QUEUES(
+                "has little room for more light queues",
+                "Raise the limit; with files, first its ulimit -n and vm.max_map_count. Or keep light queues in"
+                        + " RocksDB: bin/mqtt.sh check prints the steps");
 
         private final String state;
         private final String remedy;
@@ -54,8 +70,8 @@ public record BrokerProblem(String broker, String address, Cause cause, String d
                 + (detail.isEmpty() ? "" : " (" + detail + ")") + ". " + cause.remedy.replace("%s", broker);
     }
 
-    /** Whether an operator must act. A broker is read-only because an operator has made it so. */
+    /** Whether an operator must act now. A broker is read-only because an operator has made it so. */
     public boolean isError() {
-        return cause != Cause.READ_ONLY;
+        return cause != Cause.READ_ONLY && cause != Cause.INDEX_BEHIND && cause != Cause.FEW_LIGHT_QUEUES;
     }
 }

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adapts message properties to refusals: messages to a compaction topic get the MQTT topic as their key, and light
- * queues that a broker cannot create are left out for half a minute. Any thread. At most {@value #MOST_REFUSED} queues.
+ * Adapts message properties to refusals: messages to a compaction topic get the MQTT topic as their key, and those
+ * of QoS 0 leave out the light queues that a broker cannot create, for half a minute. Others must not be acknowledged
+ * without them. Any thread. At most {@value #MOST_REFUSED} queues.
  */
 final class PropertyRules {
 
@@ -60,7 +61,8 @@ final class PropertyRules {
     }
 
     /** The properties that the broker accepts, as far as is known. */
-    Map<String, String> apply(OrderedSender.Key sender, Broker broker, Map<String, String> properties) {
+    Map<String, String> apply(OrderedSender.Key sender, Broker broker, Outgoing message) {
+        Map<String, String> properties = message.properties;
         boolean needsKey = compactionTopics.contains(sender.parent()) || compacted.test(sender.parent());
         if (!needsKey && refusedQueues.isEmpty()) {
             return properties; // the usual case
@@ -73,8 +75,9 @@ final class PropertyRules {
                     topic == null ? LmqNames.sha256(sender.topic().value()) : topic);
         }
         List<String> named = queuesOf(properties);
-        List<String> created =
-                named.stream().filter(queue -> !isRefused(broker, queue)).toList();
+        List<String> created = named.stream()
+                .filter(queue -> !(message.isAtMostOnce && isRefused(broker, queue)))
+                .toList();
         if (created.isEmpty()) {
             accepted.remove(MessageProperties.DISPATCH_LIST);
         } else if (created.size() < named.size()) {
@@ -91,14 +94,23 @@ final class PropertyRules {
     }
 
     /** Learns from a refusal. Completes when {@link #apply} respects it. */
-    CompletionStage<Void> learn(SendResult refusal, String parent, Broker broker, Map<String, String> properties) {
+    CompletionStage<Void> learn(SendResult refusal, String parent, Broker broker, Outgoing message) {
         if (refusal == SendResult.KEY_IS_MISSING) {
             if (compactionTopics.add(parent)) {
                 LOG.info("topic={} is a compaction topic: it keeps the latest message of each MQTT topic", parent);
             }
             return CompletableFuture.completedStage(null);
         }
-        return Stages.all(queuesOf(properties).stream()
+        if (throttle.isDue(broker)) {
+            LOG.error(
+                    "broker={} cannot create further light queues (expected: maxLmqConsumeQueueNum above their"
+                            + " number). Messages that need one go to other brokers, or are refused",
+                    broker);
+        }
+        if (!message.isAtMostOnce) {
+            return CompletableFuture.completedStage(null);
+        }
+        return Stages.all(queuesOf(message.properties).stream()
                 .map(queue -> new QueueAddress(broker, queue, 0))
                 .map(queue -> exists.apply(queue).thenAccept(found -> {
                     if (!found) {
@@ -113,13 +125,6 @@ final class PropertyRules {
             refusedQueues.clear();
         }
         refusedQueues.put(queue, nanoClock.getAsLong());
-        if (throttle.isDue(queue.broker())) {
-            LOG.error(
-                    "broker={} cannot create further light queues (expected: maxLmqConsumeQueueNum above their"
-                            + " number). Subscribers miss messages of queue={} and perhaps of others",
-                    queue.broker(),
-                    queue.topic());
-        }
     }
 
     private boolean isRefused(Broker broker, String name) {

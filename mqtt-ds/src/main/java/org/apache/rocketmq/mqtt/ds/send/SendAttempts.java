@@ -159,8 +159,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
         List<Content> contents = new ArrayList<>(messages.size());
         for (Outgoing each : messages) {
-            contents.add(
-                    new Content(context.rules().apply(key, home.broker(), each.properties), Payload.of(each.body)));
+            contents.add(new Content(context.rules().apply(key, home.broker(), each), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);
         CompletionStage<List<SendResponse>> batch = asBatch ? sendBatch(messages, contents, home) : null;
@@ -257,7 +256,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         }
         if (response.result().again() == Again.CHANGED) {
             return context.rules()
-                    .learn(response.result(), key.parent(), home.broker(), message.properties)
+                    .learn(response.result(), key.parent(), home.broker(), message)
                     .thenCompose(learnt -> CompletableFuture.failedStage(fault));
         }
         if (response.result().again() == Again.NO) {

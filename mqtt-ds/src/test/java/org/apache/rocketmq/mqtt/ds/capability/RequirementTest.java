@@ -55,8 +55,9 @@ class RequirementTest {
                 "V5_3_2, storeType=defaultRocksDB, -, -",
                 "V5_5_0, storeType=defaultRocksDB, -, -",
                 // The limit of light queues: always in 4.9, by a quota later
-                "V4_9_7, maxLmqConsumeQueueNum=20000, maxLmqConsumeQueueNum, ADVICE",
-                "V5_5_0, maxLmqConsumeQueueNum=20000, -, -",
+                "V4_9_7, maxLmqConsumeQueueNum=20000, -, -",
+                "V4_9_7, maxLmqConsumeQueueNum=19999, maxLmqConsumeQueueNum, ADVICE",
+                "V5_5_0, maxLmqConsumeQueueNum=19999, -, -",
                 // Releases
                 "V4_9_2, , version, NO_LIGHT_QUEUES",
                 "V4_9_3, , -, -",

@@ -4,11 +4,14 @@ package org.apache.rocketmq.mqtt.ds.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BrokerStepsTest {
@@ -52,8 +55,46 @@ final class BrokerStepsTest {
 
     @Test
     void namesTheCostOfMoreLightQueues() {
-        assertThat(lines(master("enableLmqQuota=true maxLmqConsumeQueueNum=20000")))
-                .contains("  maxLmqConsumeQueueNum=2000000")
+        assertThat(lines(master("enableLmqQuota=true maxLmqConsumeQueueNum=5000")))
+                .contains("  maxLmqConsumeQueueNum=20000")
                 .anyMatch(line -> line.contains("vm.max_map_count"));
+    }
+
+    @Test
+    void advisesALargeQuotaOnlyForRocksDb() {
+        String quota = "enableLmqQuota=true maxLmqConsumeQueueNum=20000";
+        assertThat(lines(master(quota))).isEmpty();
+        assertThat(lines(master(quota + " storeType=defaultRocksDB")))
+                .contains("  maxLmqConsumeQueueNum=2000000")
+                .noneMatch(line -> line.contains("vm.max_map_count"));
+    }
+
+    @Test
+    void printsTheStepsToRocksDbIfTheReleaseHasThem() {
+        assertThat(LightQueueAdvice.toRocksDb(master("combineCQUseRocksdbForLmq=false"))
+                        .orElseThrow()
+                        .lines())
+                .contains(
+                        "  rocksdbCQDoubleWriteEnable=true",
+                        "  combineCQUseRocksdbForLmq=true",
+                        "  useSeparateStorePathForRocksdbCQ=true");
+        assertThat(LightQueueAdvice.toRocksDb(master(""))).isEmpty();
+        assertThat(LightQueueAdvice.toRocksDb(master("combineCQUseRocksdbForLmq=true rocksdbCQDoubleWriteEnable=true")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "storeType=default, 7000, ok, 7000 in use",
+        "storeType=default, 7200, advice, maxFileLightQueues=15000",
+        "storeType=default, , ok, mqtt_light_queues_used",
+        "combineCQUseRocksdbForLmq=true, 7200, advice, in files",
+        "storeType=defaultRocksDB, 900000, ok, without a limit",
+        "storeType=defaultRocksDB enableLmqQuota=true maxLmqConsumeQueueNum=20000, 10000, advice, at most 18000"
+    })
+    void warnsBeforeLightQueuesGetScarce(String settings, @Nullable Long count, String mark, String detail) {
+        Report.Row row = LightQueueAdvice.row(master(settings), Optional.ofNullable(count), 15_000);
+        assertThat(row.mark()).isEqualTo(mark);
+        assertThat(row.detail()).contains(detail);
     }
 }

@@ -178,14 +178,27 @@ final class SendAnswersTest {
     }
 
     @Test
-    void leavesOutLightQueuesThatTheBrokerDoesNotCreate() throws Exception {
+    void acknowledgesAMessageOnlyWithAllItsLightQueues() throws Exception {
+        routes.add(new TopicFilter("a/b"));
+        routes.add(new TopicFilter("a/+"));
+        script.add(ScriptedServer.code(ResponseCode.LMQ_QUOTA_EXCEEDED, "[LMQ_CONSUME_QUEUE_NUM_EXCEEDED]"));
+        append(Qos.AT_LEAST_ONCE).get(20, SECONDS);
+        assertThat(sent)
+                .hasSize(2)
+                .allSatisfy(properties ->
+                        assertThat(properties.get("INNER_MULTI_DISPATCH")).contains("%LMQ%a%b%", "%LMQ%a%+%"));
+        assertThat(meters.discarded("light_queue_quota")).isZero();
+    }
+
+    @Test
+    void leavesOutLightQueuesThatTheBrokerDoesNotCreateAtQos0() throws Exception {
         routes.add(new TopicFilter("a/b"));
         routes.add(new TopicFilter("a/+"));
         String there = LmqNames.of(new TopicFilter("a/b")).value();
         broker.answers(RequestCode.QUERY_CONSUME_QUEUE, request -> queueIfNamed(request, there));
         script.add(ScriptedServer.code(ResponseCode.LMQ_QUOTA_EXCEEDED, "[LMQ_CONSUME_QUEUE_NUM_EXCEEDED]"));
-        append(Qos.AT_LEAST_ONCE).get(20, SECONDS);
-        append(Qos.AT_LEAST_ONCE).get(20, SECONDS);
+        append(Qos.AT_MOST_ONCE).get(20, SECONDS);
+        append(Qos.AT_MOST_ONCE).get(20, SECONDS);
         assertThat(sent).hasSize(3);
         assertThat(sent)
                 .extracting(properties -> properties.get("INNER_MULTI_DISPATCH"))

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks brokers whether the messages of this gateway reach their consume queues: see {@link IndexLag}. A check costs one
+ * request for the end of a queue, and none if nothing was stored. Thread-safe; one check of a broker runs at a time.
+ */
+final class IndexWatch {
+
+    static final long INTERVAL_MILLIS = 1_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(IndexWatch.class);
+
+    private final BrokerCalls calls;
+    private final CommitLogTracker commitLogs;
+    private final String topic;
+    private final Set<Broker> asked = ConcurrentHashMap.newKeySet(); // with an open request
+    private final Set<Broker> seen = ConcurrentHashMap.newKeySet();
+
+    /** @param topic one that the gateway may send to */
+    IndexWatch(BrokerCalls calls, CommitLogTracker commitLogs, String topic) {
+        this.calls = calls;
+        this.commitLogs = commitLogs;
+        this.topic = topic;
+    }
+
+    /** Never fails. */
+    CompletionStage<Void> check(Broker broker) {
+        if (!broker.isRocketMq || !asked.add(broker)) {
+            return CompletableFuture.completedStage(null);
+        }
+        boolean wasStalled = broker.index.isStalled();
+        return ask(broker).handle((done, fault) -> {
+            if (fault != null) {
+                LOG.debug("broker={} does not tell how far its index is: {}", broker, fault.toString());
+            }
+            if (broker.index.isStalled() && !wasStalled) {
+                LOG.error("broker={} has a stalled index, messages for subscribers are not stored there", broker);
+            } else if (wasStalled && !broker.index.isStalled()) {
+                LOG.info("broker={} has an index that moves again", broker);
+            }
+            asked.remove(broker);
+            return null;
+        });
+    }
+
+    private CompletionStage<Void> ask(Broker broker) {
+        awaitEarlierMessages(broker);
+        Target target = broker.index.target();
+        if (target == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        if (CommitLogState.generationOf(target.position()) != broker.logGeneration()) {
+            broker.index.reached();
+            return CompletableFuture.completedStage(null);
+        }
+        return askQueueEnd(broker, target)
+                .thenCompose(answered -> broker.index.startsProgressRequest(System.nanoTime())
+                        ? commitLogs.refreshProgress(broker, topic)
+                        : CompletableFuture.completedStage(null))
+                .thenCompose(answered -> {
+                    BrokerProgress progress = broker.progress();
+                    if (progress != null) {
+                        broker.index.indexedTo(broker.counted(progress.dispatchedTo()), progress.askedAtNanos());
+                    }
+                    return calls.capabilities.checkQuota(broker);
+                });
+    }
+
+    /** The index may have stalled before this gateway started. */
+    private void awaitEarlierMessages(Broker broker) {
+        BrokerProgress first = broker.progress();
+        if (first != null && seen.add(broker) && first.dispatchedTo() < first.end()) {
+            broker.index.stored(new Target(broker.counted(first.end() - 1), null, -1, first.askedAtNanos()));
+        }
+    }
+
+    private CompletionStage<Void> askQueueEnd(Broker broker, Target target) {
+        QueueAddress queue = target.queue();
+        if (queue == null) {
+            return CompletableFuture.completedStage(null);
+        }
+        long askedAtNanos = System.nanoTime();
+        return calls.maxOffset(queue).handle((end, fault) -> {
+            if (fault == null) {
+                broker.index.queueEndsAt(end, askedAtNanos);
+            } else if (!GatewayException.of(fault).isRemoteRefusal()) { // otherwise the progress has to tell
+                throw GatewayException.of(fault);
+            }
+            return null;
+        });
+    }
+}

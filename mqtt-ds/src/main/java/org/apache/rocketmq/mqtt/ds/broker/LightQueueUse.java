@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.jspecify.annotations.Nullable;
+
+/** What one broker has told about its light queues. Any thread; one count is asked for at a time. */
+final class LightQueueUse {
+
+    /** A refusal counts so long if no count confirms or refutes it. */
+    private static final long REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Null until the broker has told its settings. */
+    volatile @Nullable LightQueueBudget budget;
+
+    private volatile @Nullable Long correction;
+    private volatile @Nullable Long refusedAtNanos;
+
+    /** Its queues that are not shared, less {@link LightQueueCensus#own}; null until it was asked for its count. */
+    @Nullable
+    Long correction() {
+        return correction;
+    }
+
+    /**
+     * The broker has told how many light queues it has.
+     *
+     * @param own the census when it was asked, as {@code shared} is
+     * @param isSettled false while queues of the census may still be on their way to the broker
+     */
+    void counted(long count, long own, long shared, boolean isSettled) {
+        long notShared = Math.max(count - shared, Math.min(count, own)); // other brokers may have the shared ones
+        Long before = correction;
+        correction = isSettled || before == null ? notShared - own : Math.max(before, notShared - own);
+    }
+
+    /** The broker does not tell its count, so the census applies. */
+    void notCounted() {
+        correction = 0L;
+    }
+
+    /** The broker has refused a new light queue because of its quota, or would do so. */
+    void reachedQuota(long nowNanos) {
+        refusedAtNanos = nowNanos;
+    }
+
+    void fellBelowQuota() {
+        refusedAtNanos = null;
+    }
+
+    /** Whether the broker refuses messages that need a new light queue. */
+    boolean refusesNewQueues() {
+        Long since = refusedAtNanos;
+        return since != null && System.nanoTime() - since < REFUSAL_NANOS;
+    }
+
+    boolean hasReachedQuota() {
+        LightQueueBudget known = budget;
+        return refusesNewQueues() || (known != null && known.isExceeded());
+    }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds back the first message of each light queue at one broker with files, until the queue has a message. A broker
+ * that cannot open the file has answered the send already, and drops the entry after 30 s. The broker indexes in order,
+ * so only the oldest queue is asked for while it is missing. Guarded by this; the memory for sends limits the waiting.
+ */
+final class NewLightQueues {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NewLightQueues.class);
+    private static final Backoff PAUSES = new Backoff(1, 250);
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The topic's own queue gets a message first, so it does not show a stall at the last one. */
+    private static final long DOUBT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int MOST_ASKED = 64;
+
+    /** Above this number, all queues are asked for again. */
+    private static final int MOST_KNOWN = 200_000;
+
+    private record Waiting(
+            String queue, long hash, long position, long sinceNanos, CompletableFuture<Boolean> exists) {}
+
+    private final Broker broker;
+    private final Function<QueueAddress, CompletionStage<Long>> ends;
+    private final Runnable onNewQueue;
+    private final Scheduler scheduler;
+    private final Set<Long> known = ConcurrentHashMap.newKeySet(); // hashes of names
+    private final Deque<Waiting> waiting = new ArrayDeque<>(); // includes those that are asked for
+    private int askedTogether = 1;
+    private int misses;
+
+    /** @param ends asks for the end of a queue without creating it */
+    NewLightQueues(
+            Broker broker,
+            Function<QueueAddress, CompletionStage<Long>> ends,
+            Runnable onNewQueue,
+            Scheduler scheduler) {
+        this.broker = broker;
+        this.ends = ends;
+        this.onNewQueue = onNewQueue;
+        this.scheduler = scheduler;
+    }
+
+    /**
+     * Completes with false if one of the queues of a stored message is still missing when the index stalls, or after ten
+     * seconds. Never fails.
+     *
+     * @param queues names with commas between them
+     */
+    CompletionStage<Boolean> await(String queues, long position) {
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+        int from = 0;
+        while (from < queues.length()) {
+            int comma = queues.indexOf(',', from);
+            int to = comma < 0 ? queues.length() : comma;
+            long hash = DistinctNames.hash(queues, from, to);
+            if (!known.contains(hash)) {
+                Waiting queue = new Waiting(
+                        queues.substring(from, to), hash, position, System.nanoTime(), new CompletableFuture<>());
+                all = all.thenCombine(queue.exists(), Boolean::logicalAnd);
+                add(queue);
+            }
+            from = to + 1;
+        }
+        return all;
+    }
+
+    private void add(Waiting queue) {
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = waiting.isEmpty();
+            waiting.addLast(queue);
+        }
+        onNewQueue.run();
+        if (isFirst) {
+            scheduler.after(PAUSES.firstMillis(), this::askOldest);
+        }
+    }
+
+    private void askOldest() {
+        List<Waiting> asked;
+        synchronized (this) {
+            asked = waiting.stream().limit(askedTogether).toList();
+        }
+        Set<Waiting> found = ConcurrentHashMap.newKeySet();
+        CompletionStage<Void> unused = Stages.all(asked.stream()
+                        .map(each -> isPresent(each).thenApply(isThere -> isThere && found.add(each)))
+                        .toList())
+                .thenRun(() -> onAnswers(asked, found));
+    }
+
+    /** Without an answer, the broker's word that it has stored the message counts. */
+    private CompletionStage<Boolean> isPresent(Waiting queue) {
+        if (known.contains(queue.hash()) || !broker.answers()) {
+            return CompletableFuture.completedStage(true);
+        }
+        return ends.apply(new QueueAddress(broker, queue.queue(), 0)).handle((end, fault) -> {
+            if (fault != null) {
+                LOG.debug(
+                        "broker={} does not tell whether it has queue={}: {}", broker, queue.queue(), fault.toString());
+                return true;
+            }
+            if (end > 0) {
+                if (known.size() >= MOST_KNOWN) {
+                    known.clear();
+                }
+                known.add(queue.hash());
+            }
+            return end > 0;
+        });
+    }
+
+    private void onAnswers(List<Waiting> asked, Set<Waiting> found) {
+        long now = System.nanoTime();
+        boolean hasAll = found.size() == asked.size();
+        List<Waiting> givenUp = new ArrayList<>(0);
+        long pauseMillis;
+        boolean goesOn;
+        synchronized (this) {
+            found.forEach(waiting::removeFirstOccurrence);
+            if (broker.index.isStalled()) {
+                givenUp.addAll(waiting);
+                waiting.clear();
+            }
+            while (!hasAll && !waiting.isEmpty() && now - waiting.getFirst().sinceNanos() > PATIENCE_NANOS) {
+                givenUp.add(waiting.removeFirst());
+            }
+            goesOn = !waiting.isEmpty();
+            askedTogether = hasAll ? Math.min(2 * askedTogether, MOST_ASKED) : Math.max(1, found.size());
+            misses = found.isEmpty() && goesOn ? misses + 1 : 0;
+            pauseMillis = hasAll ? 0 : PAUSES.pauseMillis(misses);
+            if (goesOn && !hasAll) {
+                doubt(waiting.getLast(), now - waiting.getFirst().sinceNanos());
+            }
+        }
+        if (goesOn) {
+            scheduler.after(pauseMillis, this::askOldest);
+        }
+        asked.stream().filter(found::contains).forEach(each -> each.exists().complete(true));
+        givenUp.forEach(each -> each.exists().complete(false));
+    }
+
+    private void doubt(Waiting newest, long waitedNanos) {
+        if (waitedNanos > DOUBT_NANOS && newest.position() >= 0) {
+            broker.index.stored(new Target(newest.position(), null, -1, newest.sinceNanos()));
+        }
+    }
+}

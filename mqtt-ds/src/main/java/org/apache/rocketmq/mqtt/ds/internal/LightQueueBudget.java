@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.internal;
+
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
+import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
+
+/**
+ * What limits the light queues of a broker.
+ *
+ * @param isInFiles each queue costs an open file and a memory map, whose limits the broker does not tell
+ * @param quota {@code maxLmqConsumeQueueNum} if the broker enforces it; otherwise {@link #UNLIMITED}
+ * @param stopsReads above its quota the broker stores all messages, and reads no light queue: RocketMQ 4.9
+ * @param isExceeded it has stopped to read them
+ * @param tellsCount the broker can be asked how many it has
+ */
+public record LightQueueBudget(
+        boolean isInFiles, long quota, boolean stopsReads, boolean isExceeded, boolean tellsCount) {
+
+    public static final long UNLIMITED = Integer.MAX_VALUE;
+
+    /** The gateway's setting for brokers with files. */
+    public static final String KEY = "maxFileLightQueues";
+
+    /** Leaves a broker with 20,000 open files a quarter of them for its other queues, its log and its connections. */
+    public static final int DEFAULT_IN_FILES = 15_000;
+
+    public static LightQueueBudget of(BrokerFacts facts) {
+        return new LightQueueBudget(
+                facts.keepsLightQueuesInFiles(),
+                facts.lightQueueQuota().orElse(UNLIMITED),
+                facts.release().filter(release -> release.isBefore(5, 0, 0)).isPresent(),
+                facts.pull() == LightQueuePull.TOO_MANY_QUEUES,
+                facts.setting("enableLmqQuota").isPresent()); // the request came with this setting
+    }
+
+    /** The most light queues that gateways plan with. A tenth of the quota is left for errors of the count. */
+    public long queues(int maxInFiles) {
+        return Math.min(isInFiles ? maxInFiles : UNLIMITED, quota == UNLIMITED ? UNLIMITED : quota - quota / 10);
+    }
+
+    /** The budget and the setting that it comes from. */
+    public String describe(int maxInFiles) {
+        long queues = queues(maxInFiles);
+        if (queues == UNLIMITED) {
+            return "in RocksDB, without a limit";
+        }
+        return isInFiles && queues == maxInFiles
+                ? "in files, at most " + KEY + "=" + maxInFiles
+                : "at most " + queues + ", 90 % of maxLmqConsumeQueueNum";
+    }
+}

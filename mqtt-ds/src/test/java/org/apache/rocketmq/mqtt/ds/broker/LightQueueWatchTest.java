@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.GetBrokerLiteInfoResponseBody;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The budget of light queues and the index of a scripted broker. */
+final class LightQueueWatchTest {
+
+    private static final String TOPIC = "parent";
+    private static final String OF_4 = "maxLmqConsumeQueueNum=20000";
+    private static final String OF_5_5 = "enableLmqQuota=false";
+
+    private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
+    private final CountingMeters meters = new CountingMeters();
+    private final InMemoryRoutes routes = new InMemoryRoutes();
+    private final InMemoryMetadata metadata = new InMemoryMetadata(routes);
+    private final ScriptedServer server = new ScriptedServer().hasEmptyQueues().storesAt(100);
+    private final List<Cluster> clusters = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        clusters.forEach(Cluster::close);
+        server.close();
+        scheduler.close();
+    }
+
+    @Test
+    void followsEachNewQueueAtOnce() throws Exception {
+        brokerIs("V4_9_7", OF_4);
+        Cluster cluster = gateway();
+
+        use(cluster, 0, 6_500);
+        use(cluster, 0, 6_500);
+        assertThat(problem(cluster)).isEmpty();
+        use(cluster, 0, 8_000);
+        assertThat(problem(cluster)).contains(Cause.FEW_LIGHT_QUEUES);
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
+
+        use(cluster, 0, 10_000);
+        IntStream.range(0, LightQueueRoom.SHARED_QUEUES)
+                .forEach(i -> cluster.onLightQueueUse(new QueueName(LightQueueRoom.SHARED_PREFIX + i)));
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
+        assertThat(meters.gauge("mqtt_light_queues_used")).isBetween(13_000L, 15_000L);
+        assertThat(meters.gauge("mqtt_light_queues_budget")).isEqualTo(15_000);
+
+        use(cluster, 0, 11_500);
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.NONE);
+    }
+
+    @Test
+    void gatewaysAddUpTheirQueuesAndKnowThemAtTheirStart() throws Exception {
+        brokerIs("V4_9_7", OF_4);
+        Cluster one = gateway();
+        Cluster other = gateway();
+
+        use(one, 0, 5_000);
+        use(other, 5_000, 10_000);
+
+        await().until(() -> {
+            done(one.refresh());
+            done(other.refresh());
+            return one.lightQueueRoom() == LightQueueRoom.SCARCE && storedEstimate() > 9_500;
+        });
+        assertThat(gateway().lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
+    }
+
+    @Test
+    void countsTheSubscribedFiltersOfAReleaseThatCountedNothing() throws Exception {
+        brokerIs("V4_9_7", OF_4);
+        started();
+        IntStream.range(0, 10_000).forEach(i -> routes.add(new TopicFilter("dev/" + i)));
+
+        assertThat(gateway().lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
+    }
+
+    @Test
+    void addsNewQueuesToTheCountOfABroker() throws Exception {
+        brokerIs("V5_5_0", OF_5_5);
+        GetBrokerLiteInfoResponseBody info = new GetBrokerLiteInfoResponseBody();
+        info.setCurrentLmqNum(8_500);
+        info.setMaxLmqNum(20_000);
+        server.answers(RequestCode.GET_BROKER_LITE_INFO, request -> ScriptedServer.withBody(info));
+        Cluster cluster = gateway();
+        await().until(() -> {
+            done(cluster.refresh());
+            return meters.gauge("mqtt_light_queues_used") == 8_500;
+        });
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
+
+        use(cluster, 0, 1_000);
+
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
+    }
+
+    @Test
+    void rocksDbHasNoLimitAlsoForAGatewayThatCannotAskItYet() throws Exception {
+        brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
+        Cluster cluster = gateway();
+        use(cluster, 0, 30_000);
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
+        assertThat(problem(cluster)).isEmpty();
+        assertThat(done(send(cluster, "%LMQ%new")).isStored()).isTrue();
+        await().until(() -> {
+            done(cluster.refresh());
+            return storedEstimate() > 25_000;
+        });
+
+        broker(cluster).lightQueues.budget = null;
+        await().until(() -> {
+            done(cluster.refresh());
+            return cluster.lightQueueRoom() == LightQueueRoom.AMPLE;
+        });
+    }
+
+    @Test
+    void storesTheFirstMessageOfAQueueOnlyWhenTheBrokerHasCreatedIt() throws Exception {
+        brokerIs("V5_5_0", "");
+        Cluster cluster = gateway();
+
+        CompletableFuture<SendResponse> first = send(cluster, "%LMQ%a,%LMQ%b");
+        await().until(() -> Collections.frequency(server.asked(), RequestCode.GET_MAX_OFFSET) >= 3);
+        assertThat(first).isNotDone();
+        server.queuesEndAt(1);
+        assertThat(done(first).isStored()).isTrue();
+
+        server.queuesEndAt(0);
+        assertThat(done(send(cluster, "%LMQ%b")).isStored())
+                .as("a known queue is not asked for")
+                .isTrue();
+    }
+
+    @Test
+    void storesNothingForSubscribersWhileTheIndexStandsStill() throws Exception {
+        brokerIs("V5_5_0", "");
+        Cluster cluster = gateway();
+        Broker broker = broker(cluster);
+        brokerIs("V5_5_0", "", 300, 200);
+        server.storesAt(200);
+        CompletableFuture<SendResponse> held = send(cluster, "%LMQ%a");
+        await().until(() -> broker.index.target() != null);
+
+        long now = System.nanoTime();
+        broker.index.indexedTo(200, now + SECONDS.toNanos(2));
+        broker.index.indexedTo(200, now + SECONDS.toNanos(5));
+
+        assertThat(done(held).isStored()).isFalse();
+        assertThatThrownBy(() -> done(send(cluster, "%LMQ%a"))).hasMessageContaining("stands still");
+        assertThat(broker.problems()).extracting(BrokerProblem::cause).contains(Cause.INDEX_STALLED);
+        assertThat(cluster.delivers()).isFalse();
+        Broker other = new Broker("broker-b", "127.0.0.1:1", null);
+        TopicQueues queues = TopicQueues.of(TOPIC, List.of(broker, other), 1);
+        assertThat(IntStream.range(0, 20).mapToObj(queues::home)).containsOnly(new QueueAddress(other, TOPIC, 0));
+
+        brokerIs("V5_5_0", "", 300, 300);
+        server.queuesEndAt(1);
+        await().until(cluster::delivers);
+        assertThat(done(send(cluster, "%LMQ%a")).isStored()).isTrue();
+    }
+
+    @Test
+    void noticesThatRocketMq4StopsAndStartsToReadAtItsQuota() throws Exception {
+        brokerIs("V4_9_7", OF_4);
+        Cluster cluster = gateway();
+        server.answers(
+                RequestCode.PULL_MESSAGE,
+                request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "store getMessage return null"));
+        broker(cluster)
+                .index
+                .stored(new IndexLag.Target(0, new QueueAddress(broker(cluster), TOPIC, 0), 0, System.nanoTime()));
+
+        await().until(() -> !cluster.delivers());
+        assertThat(problem(cluster)).contains(Cause.LIGHT_QUEUE_QUOTA);
+        assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.NONE);
+
+        server.hasEmptyQueues();
+        await().until(() -> {
+            done(cluster.refresh());
+            return cluster.delivers() && problem(cluster).isEmpty();
+        });
+    }
+
+    private void brokerIs(String version, String settings) {
+        brokerIs(version, settings, 200, 200);
+    }
+
+    private void brokerIs(String version, String settings, long logEnd, long indexedTo) {
+        Map<String, String> runtimeInfo = Map.of(
+                "brokerVersionDesc",
+                version,
+                "bootTimestamp",
+                "1",
+                "commitLogMaxOffset",
+                Long.toString(logEnd),
+                "dispatchBehindBytes",
+                Long.toString(logEnd - indexedTo));
+        server.lists(Map.of("broker-a", server.address()))
+                .reports(runtimeInfo, ("enableLmq=true enableMultiDispatch=true " + settings).replace(' ', '\n'))
+                .tellsLogEnd(logEnd)
+                .answers(
+                        RequestCode.RECALL_MESSAGE, request -> ScriptedServer.code(ResponseCode.ILLEGAL_OPERATION, ""));
+    }
+
+    private Cluster started() throws Exception {
+        Cluster cluster = new Cluster(List.of(server.address()), TestSettings.OPEN, metadata, scheduler, meters);
+        clusters.add(cluster);
+        done(cluster.start(60_000));
+        await().until(() -> broker(cluster).progress() != null);
+        return cluster;
+    }
+
+    private Cluster gateway() throws Exception {
+        Cluster cluster = started();
+        done(cluster.watchLightQueues(routes, TOPIC));
+        return cluster;
+    }
+
+    private long storedEstimate() throws Exception {
+        LightQueueCensus census = new LightQueueCensus(metadata);
+        done(census.load());
+        return census.own();
+    }
+
+    private static void use(Cluster cluster, int from, int to) {
+        IntStream.range(from, to).forEach(i -> cluster.onLightQueueUse(new QueueName("%LMQ%dev%" + i + "%cmd%")));
+    }
+
+    private static CompletableFuture<SendResponse> send(Cluster cluster, String lightQueues) {
+        Content content = new Content(Map.of(MessageProperties.DISPATCH_LIST, lightQueues), Payload.EMPTY);
+        return cluster.calls()
+                .sends()
+                .send(new QueueAddress(broker(cluster), TOPIC, 0), content, 20_000)
+                .toCompletableFuture();
+    }
+
+    private static Optional<Cause> problem(Cluster cluster) {
+        return cluster.lightQueueProblem(broker(cluster)).map(BrokerProblem::cause);
+    }
+
+    private static Broker broker(Cluster cluster) {
+        return Objects.requireNonNull(cluster.broker("broker-a"));
+    }
+
+    private static ConditionFactory await() {
+        return Awaitility.await().pollInterval(10, MILLISECONDS).atMost(40, SECONDS);
+    }
+
+    private static <T> T done(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(20, SECONDS);
+    }
+}
