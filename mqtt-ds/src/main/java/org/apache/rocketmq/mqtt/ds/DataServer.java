@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -46,6 +47,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
@@ -81,6 +84,7 @@ public final class DataServer implements AutoCloseable {
     private final ParentTopics parents;
     private final TopicDirectory topics;
     private final BrokerHealth health;
+    private final BucketUse buckets;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final LmqMessageStore store;
@@ -96,7 +100,8 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code broker/}, {@code feed/}, {@code queues/} and {@code topic/} are reserved
+     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code queues/} and {@code topic/} are
+     *     reserved
      */
     public record Metadata(
             RouteTable routes,
@@ -170,8 +175,17 @@ public final class DataServer implements AutoCloseable {
                 meters);
         QueueDirectory queues = new QueueDirectory(routes);
         RecentBursts bursts = new RecentBursts();
-        subscribedQueues =
-                new SubscribedQueues(settings.forReading(), cluster, bursts, this::startReading, scheduler, meters);
+        buckets = new BucketUse(
+                bookmarks, () -> gateways.nodes().allSupport(Feature.BUCKETS), scheduler, System::nanoTime);
+        QueuePlacement placement = new QueuePlacement(
+                cluster::lightQueueRoom,
+                cluster::onLightQueueUse,
+                buckets,
+                cluster.calls()::queueExists,
+                System::nanoTime,
+                meters);
+        subscribedQueues = new SubscribedQueues(
+                settings.forReading(), cluster, buckets, bursts, this::startReading, scheduler, meters);
         health = new BrokerHealth(cluster, topics, System::nanoTime, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
@@ -180,22 +194,23 @@ public final class DataServer implements AutoCloseable {
                 .sends()
                 .tryBrokersIn(this::trialQueue, sending.sendTimeout().toMillis(), sending.awaitSlave());
         interestedNodes = new InterestedNodes(routes);
+        sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
         arrivals = new ArrivalExchange(
                 gateways.nodes(),
                 gateways.peers(),
                 interestedNodes,
                 subscribedQueues,
+                sweep,
                 cluster,
                 this::storeNotices,
                 settings.deliverFromMemory(),
                 scheduler,
                 meters);
-        sweep = new MissedMessageSweep(subscribedQueues, cluster, scheduler, meters);
         noticeQueues = new NoticeQueueReaders(gateways.nodes(), settings.pullHold(), cluster, arrivals, scheduler);
         store = new LmqMessageStore(
                 sending,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues, bursts),
+                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts),
                 scheduler,
                 pauses,
                 arrivals,
@@ -257,6 +272,7 @@ public final class DataServer implements AutoCloseable {
     /** Waits up to {@code patience} for a name server that lists a broker, or throws a FATAL exception. */
     public void start(Duration patience) {
         long refreshMillis = settings.refreshInterval().toMillis();
+        buckets.start();
         try {
             cluster.start(refreshMillis).toCompletableFuture().get(patience.toMillis(), TimeUnit.MILLISECONDS);
             Stages.all(ownTopics().stream().map(this::findOrCreate).toList())
@@ -355,7 +371,7 @@ public final class DataServer implements AutoCloseable {
 
     /** For operators. */
     public StoredQueues inspector() {
-        return new QueueInspector(cluster);
+        return new QueueInspector(cluster, buckets);
     }
 
     /** Whether a name server answered the last request and a broker is up. */
@@ -418,6 +434,7 @@ public final class DataServer implements AutoCloseable {
         if (refreshing != null) {
             refreshing.stop();
         }
+        buckets.close();
         sweep.close();
         noticeQueues.close();
         backend.close();

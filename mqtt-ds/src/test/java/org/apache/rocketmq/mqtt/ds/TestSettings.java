@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 
 /** Builds the settings of a data server, from the default values of the configuration. */
@@ -26,6 +27,7 @@ public final class TestSettings {
     private Duration sweepInterval = Duration.ofSeconds(30);
     private Duration refreshInterval = Duration.ofSeconds(10);
     private boolean awaitsSlave;
+    private int maxFileLightQueues = LightQueueBudget.DEFAULT_IN_FILES;
     private BrokerChoice brokerChoice = BrokerChoice.FIRST_LEVEL;
 
     public TestSettings(String nameServer) {
@@ -54,6 +56,11 @@ public final class TestSettings {
 
     TestSettings refreshInterval(Duration changed) {
         refreshInterval = changed;
+        return this;
+    }
+
+    TestSettings maxFileLightQueues(int changed) {
+        maxFileLightQueues = changed;
         return this;
     }
 
@@ -94,6 +101,7 @@ public final class TestSettings {
                 refreshInterval,
                 awaitsSlave,
                 true,
-                brokerChoice);
+                brokerChoice,
+                maxFileLightQueues);
     }
 }

@@ -35,6 +35,11 @@ public interface SharedQueue {
         return Long.MAX_VALUE;
     }
 
+    /** Whether the queue may have many entries without a message for its subscribers, because other queues share it. */
+    default boolean mayHaveEntriesOfOthers() {
+        return false;
+    }
+
     /** The latest messages. */
     MessageWindow window();
 

@@ -77,7 +77,7 @@ final class Cursor {
         /** The store has answered, or can be asked again. */
         void onReady();
 
-        /** The cursor has passed a message that was sent before. */
+        /** The cursor has passed a message that was sent before, or is for others. */
         void onMoved();
     }
 
@@ -114,7 +114,7 @@ final class Cursor {
         long messages = 0;
         for (long at = window.end() - known; at < window.end(); at++) {
             List<StoredMessage> parts = window.get(at).parts();
-            messages += parts.isEmpty()
+            messages += window.get(at).isDeliverable()
                     ? 1
                     : parts.stream()
                             .filter(part -> part.commitLogOffset() >= lowestPosition())
@@ -168,6 +168,9 @@ final class Cursor {
             StoredMessage next = messageOf(entry);
             if (next == null) {
                 pass(entry.commitLogOffset(), false);
+                if (queue.mayHaveEntriesOfOthers() && sentUpTo > startPosition) {
+                    listener.onMoved(); // or each connection would read them again
+                }
             } else if (sentAhead.contains(next.commitLogOffset())) {
                 passInQueue(next);
                 listener.onMoved();
@@ -240,7 +243,7 @@ final class Cursor {
 
     private void skipTo(long next) {
         if (next > offset) {
-            context.meters.expiredAtBroker.add(next - offset);
+            context.meters.expiredAtBroker.add(queue.mayHaveEntriesOfOthers() ? 0 : next - offset);
             offset = next;
         }
     }

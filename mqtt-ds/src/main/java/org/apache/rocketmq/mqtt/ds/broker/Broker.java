@@ -156,6 +156,12 @@ public final class Broker {
         return willing != null ? willing : hasMaster() ? master() : reachable();
     }
 
+    /** Where {@link BrokerCalls#pullLatest} reads now. */
+    public ReadSource readSource() {
+        Replica server = forPulls();
+        return new ReadSource(server.id(), server.address(), logGeneration());
+    }
+
     /** The slave that the broker suggested recently for old messages, or else {@link #forPulls}. */
     Replica suggested() {
         Replica slave = replicas.suggested(servers.get());

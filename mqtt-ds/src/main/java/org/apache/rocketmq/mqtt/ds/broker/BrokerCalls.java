@@ -96,6 +96,11 @@ public final class BrokerCalls {
                 .thenCompose(found -> found);
     }
 
+    /** Reads a queue from the master, or from one slave while the master is down. */
+    public CompletionStage<PullResponse> pullLatest(QueueAddress queue, long offset, int max, long holdMillis) {
+        return pullFrom(queue.broker().forPulls(), queue, PullFilter.ALL, offset, max, holdMillis);
+    }
+
     /** Reads a queue from the master only, which has all messages. */
     public CompletionStage<PullResponse> pullFromMaster(QueueAddress queue, PullFilter filter, long offset, int max) {
         return pullFrom(queue.broker().master(), queue, filter, offset, max, 0);
@@ -168,7 +173,7 @@ public final class BrokerCalls {
      * The end of a queue; 0 if it does not exist. Does not create it. While the master is down, a slave answers, which
      * may lack the newest messages.
      */
-    CompletionStage<Long> readableEnd(QueueAddress queue) {
+    public CompletionStage<Long> readableEnd(QueueAddress queue) {
         Replica server = queue.broker().reachable();
         return server.isMaster() && queue.broker().capabilities().createsQueuesWhenAsked()
                 ? maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L))

@@ -31,6 +31,7 @@ public final class CopiedProperties {
             MessageProperties.MARKED_KEY,
             MessageProperties.CLIENT_ID,
             MessageProperties.DISPATCH_LIST,
+            MessageProperties.IN_BUCKETS,
             MessageProperties.QUEUE_OFFSETS);
 
     /** They say where the payload is in the body. */

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.format;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.zip.CRC32C;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The direct queue of a client is {@code %LMQ%%p2p%{clientId}%}, its retry queue {@code %LMQ%%retry%{clientId}%},
  * its dead-letter queue {@code %LMQ%~d%{clientId}%}. The queue of a gateway node is {@code %LMQ%~n%{node}%}. Ids are
- * escaped or hashed as above where necessary.
+ * escaped or hashed as above where necessary. A bucket is {@code %LMQ%~s%} and its number in hex.
  */
 public final class LmqNames {
 
@@ -38,6 +39,13 @@ public final class LmqNames {
     private static final String RETRY = PREFIX + "%retry%";
     private static final String DEAD = PREFIX + "~d%";
     private static final String NODE = PREFIX + "~n%";
+    static final String BUCKET = PREFIX + "~s%";
+
+    // Part of the stored format. Clients have buckets of their own, which stay empty in a fleet without direct
+    // messages.
+    private static final int BUCKETS_OF_FILTERS = 3_072;
+    private static final int BUCKETS_OF_CLIENTS = 1_024;
+
     private static final String HASHED_ID = "~h%";
     private static final char ESCAPE = '~';
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -68,6 +76,24 @@ public final class LmqNames {
     /** The queue through which other gateway nodes send notices if they have no connection to this node. */
     public static QueueName ofNodeQueue(String node) {
         return ofOwner(NODE, node);
+    }
+
+    public static boolean isOfNode(String queue) {
+        return queue.startsWith(NODE);
+    }
+
+    public static boolean isOfClient(String queue) {
+        return isDirect(queue) || isRetry(queue) || queue.startsWith(DEAD);
+    }
+
+    /** The queue that a light queue shares with others where brokers have no room for all. */
+    public static String bucketOf(String queue) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(queue.getBytes(StandardCharsets.US_ASCII));
+        long number = isOfClient(queue)
+                ? BUCKETS_OF_FILTERS + checksum.getValue() % BUCKETS_OF_CLIENTS
+                : checksum.getValue() % BUCKETS_OF_FILTERS;
+        return BUCKET + Long.toHexString(number);
     }
 
     private static QueueName ofOwner(String kind, String owner) {
@@ -116,7 +142,7 @@ public final class LmqNames {
 
     /** The topic or filter of a queue; null if the queue belongs to a client or a node, or the name is a hash. */
     private static @Nullable String textOf(String name) {
-        if (!name.startsWith(PREFIX) || name.startsWith(HASHED) || hasOwner(name)) {
+        if (!name.startsWith(PREFIX) || name.startsWith(HASHED) || name.startsWith(BUCKET) || hasOwner(name)) {
             return null;
         }
         if (name.startsWith(ESCAPED)) {
@@ -127,7 +153,7 @@ public final class LmqNames {
     }
 
     private static boolean hasOwner(String name) {
-        return isDirect(name) || isRetry(name) || name.startsWith(DEAD) || name.startsWith(NODE);
+        return isOfClient(name) || isOfNode(name);
     }
 
     private static boolean isPlain(String filter) {

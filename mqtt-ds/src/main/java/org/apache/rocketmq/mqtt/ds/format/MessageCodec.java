@@ -219,18 +219,30 @@ public final class MessageCodec {
         return attempts == null ? 0 : (int) Math.max(0, numberIn(attempts, Integer.MAX_VALUE));
     }
 
-    /** The light queues that the producer named. */
+    /** The light queues that the producer named, with those in buckets and without the buckets themselves. */
     public static Set<String> queueNames(MessageExt stored) {
-        String dispatch = stored.getProperty(MessageProperties.DISPATCH_LIST);
         Set<String> names = new LinkedHashSet<>();
-        if (dispatch != null) {
-            for (String name : dispatch.split(",", -1)) {
-                if (!name.isEmpty()) {
+        addQueues(stored.getProperty(MessageProperties.DISPATCH_LIST), names);
+        if (isInBucket(stored)) {
+            addQueues(stored.getProperty(MessageProperties.IN_BUCKETS), names);
+        }
+        return names;
+    }
+
+    private static void addQueues(@Nullable String list, Set<String> names) {
+        if (list != null) {
+            for (String name : list.split(",", -1)) {
+                if (!name.isEmpty() && !name.startsWith(LmqNames.BUCKET)) {
                     names.add(name);
                 }
             }
         }
-        return names;
+    }
+
+    /** Whether the producer named a bucket. Runs for every message read, so it does not split the list. */
+    public static boolean isInBucket(MessageExt stored) {
+        String names = stored.getProperty(MessageProperties.DISPATCH_LIST);
+        return names != null && (names.startsWith(LmqNames.BUCKET) || names.contains("," + LmqNames.BUCKET));
     }
 
     /** The light queues that the broker added the message to; none if it was in a batch. */

@@ -70,6 +70,9 @@ public final class MessageProperties {
     /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
     public static final String EARLIER = "mqttEarlier";
 
+    /** Set by gateways: the light queues whose entries are in the buckets that {@link #DISPATCH_LIST} names. */
+    public static final String IN_BUCKETS = "mqttQueues";
+
     /** In a client's retry queue: how often the message was sent to the client before. */
     public static final String ATTEMPTS = "retryTimes";
 

@@ -22,6 +22,8 @@ import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -30,16 +32,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
- * that is a {@link Reference} has several messages: up to 256 entries are counted, and more are estimated from samples. Any
- * thread.
+ * that is a {@link Reference} has several messages, and one in a bucket may have none of this queue: up to 256 entries are
+ * counted, and more are estimated from samples. Any thread.
  */
-public record QueueInspector(Cluster cluster) implements StoredQueues {
+public record QueueInspector(Cluster cluster, BucketUse buckets) implements StoredQueues {
 
     /** Bytes of the payloads that are read from one queue. The oldest messages are left out. */
     private static final long MOST_BYTES = 8 << 20;
 
     private static final int PULLED_IN_SEARCH = 16;
     private static final int SAMPLES = 8;
+
+    /** Entries in which the latest messages of a queue are looked for, if others share its bucket. */
+    private static final int SEARCHED_IN_BUCKET = 2_048;
+
     private static final int SAMPLE_SIZE = 32;
 
     @Override
@@ -52,6 +58,10 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         return sum(broker -> waiting(broker, queue, from).exceptionally(fault -> Waiting.UNKNOWN));
     }
 
+    private LightQueue open(Broker broker, QueueName name) {
+        return new LightQueue(cluster.calls(), buckets, broker, name, (queue, offset, response) -> {});
+    }
+
     private CompletionStage<Waiting> sum(Function<Broker, CompletionStage<Waiting>> part) {
         CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
         for (Broker broker : cluster.expected()) {
@@ -61,13 +71,11 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     }
 
     private CompletionStage<Waiting> waiting(Broker broker, QueueName queue, StartPoint from) {
-        return BrokerQuestion.ask(
-                broker, () -> waiting(QueueAddress.ofLightQueue(broker, queue.value()), from.at(broker.name())));
+        return BrokerQuestion.ask(broker, () -> waiting(open(broker, queue), from.at(broker.name())));
     }
 
-    private CompletionStage<Waiting> waiting(QueueAddress queue, long position) {
-        return new QueueOffsetSearch(cluster.calls(), queue, position)
-                .run()
+    private CompletionStage<Waiting> waiting(LightQueue queue, long position) {
+        return queue.locate(position)
                 .thenCompose(found -> found.isAtEnd()
                         ? CompletableFuture.completedStage(Waiting.NONE)
                         : count(queue, found.offset(), found.end() - found.offset(), position, Long.MAX_VALUE));
@@ -79,7 +87,7 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         if (known == null) {
             return CompletableFuture.completedStage(0L);
         }
-        QueueAddress address = QueueAddress.ofLightQueue(known, queue.value());
+        LightQueue address = open(known, queue);
         return BrokerQuestion.ask(
                 known,
                 () -> offsetOf(address, from)
@@ -89,12 +97,12 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                         .thenCompose(counted -> counted.thenApply(Waiting::messages)));
     }
 
-    private CompletionStage<Long> offsetOf(QueueAddress queue, long position) {
-        return new QueueOffsetSearch(cluster.calls(), queue, position).run().thenApply(QueueOffsetSearch.Found::offset);
+    private CompletionStage<Long> offsetOf(LightQueue queue, long position) {
+        return queue.locate(position).thenApply(QueueOffsetSearch.Found::offset);
     }
 
     /** Counts the messages between two log positions, which are in so many entries, and in a part of the next. */
-    private CompletionStage<Waiting> count(QueueAddress queue, long offset, long entries, long from, long end) {
+    private CompletionStage<Waiting> count(LightQueue queue, long offset, long entries, long from, long end) {
         long each = Math.max(SAMPLE_SIZE, (entries + SAMPLES - 1) / SAMPLES);
         CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
         for (long first = 0; first < entries; first += each) {
@@ -108,46 +116,61 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     }
 
     /** Asks for the end of the queue first, because a pull may create it. */
-    private CompletionStage<Waiting> partOfNext(QueueAddress queue, long offset, long from, long end) {
-        return cluster.calls()
-                .maxOffsetIfExists(queue)
-                .thenCompose(last -> offset >= last.orElse(0L)
+    private CompletionStage<Waiting> partOfNext(LightQueue queue, long offset, long from, long end) {
+        return queue.end()
+                .thenCompose(last -> offset >= last
                         ? CompletableFuture.completedStage(Waiting.NONE)
                         : countIn(queue, offset, 1, from, end).thenApply(read -> new Waiting(read.messages(), 0)));
     }
 
     /** Reads the first of some entries, and takes the others to have as many messages. */
-    private CompletionStage<Waiting> sample(QueueAddress queue, long offset, long entries, long from, long end) {
+    private CompletionStage<Waiting> sample(LightQueue queue, long offset, long entries, long from, long end) {
         return countIn(queue, offset, (int) Math.min(entries, SAMPLE_SIZE), from, end)
                 .thenApply(read -> new Waiting(
                         read.entries() == 0 ? entries : read.messages() * entries / read.entries(),
                         read.firstAtMillis()));
     }
 
-    private record Counted(int entries, long messages, long firstAtMillis) {}
-
-    private CompletionStage<Counted> countIn(QueueAddress queue, long offset, int most, long from, long end) {
-        return cluster.calls().pull(queue, PullFilter.ALL, offset, most, 0).thenApply(pulled -> {
-            List<MessageExt> read = pulled.messages();
-            long messages = 0;
-            for (MessageExt stored : read) {
-                long position = queue.broker().positionOf(stored.getCommitLogOffset());
-                Reference reference = Reference.decode(stored);
-                List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.topic());
-                messages += numbers.stream()
-                        .filter(number -> position + number >= from && position + number < end)
-                        .count();
-            }
+    private record Counted(int entries, long messages, long firstAtMillis) {
+        Counted plus(Counted later) {
             return new Counted(
-                    read.size(), messages, read.isEmpty() ? 0 : read.get(0).getStoreTimestamp());
+                    entries + later.entries,
+                    messages + later.messages,
+                    firstAtMillis == 0 ? later.firstAtMillis : firstAtMillis);
+        }
+    }
+
+    /** Reads on if the broker returns fewer entries than it has, as it may where two queues are merged. */
+    private CompletionStage<Counted> countIn(LightQueue queue, long offset, int most, long from, long end) {
+        return queue.pull(offset, most, 0).thenCompose(pulled -> {
+            Counted counted = countIn(queue, pulled.messages(), from, end);
+            int left = most - counted.entries();
+            return queue.mayHaveEntriesOfOthers() && counted.entries() > 0 && left > 0 && pulled.next() < pulled.max()
+                    ? countIn(queue, pulled.next(), left, from, end).thenApply(counted::plus)
+                    : CompletableFuture.completedStage(counted);
         });
+    }
+
+    private static Counted countIn(LightQueue queue, List<MessageExt> entries, long from, long end) {
+        List<MessageExt> own = entries.stream().filter(queue::has).toList();
+        long messages = 0;
+        for (MessageExt stored : own) {
+            long position = queue.broker().positionOf(stored.getCommitLogOffset());
+            Reference reference = Reference.decode(stored);
+            List<Integer> numbers = reference == null ? List.of(0) : reference.numbersIn(queue.name());
+            messages += numbers.stream()
+                    .filter(number -> position + number >= from && position + number < end)
+                    .count();
+        }
+        return new Counted(
+                entries.size(), messages, own.isEmpty() ? 0 : own.get(0).getStoreTimestamp());
     }
 
     @Override
     public CompletionStage<StartPoint> startAt(QueueName queue, long millis) {
         CompletionStage<StartPoint> all = CompletableFuture.completedStage(StartPoint.EARLIEST);
         for (Broker broker : cluster.expected()) {
-            QueueAddress address = QueueAddress.ofLightQueue(broker, queue.value());
+            LightQueue address = open(broker, queue);
             all = all.thenCombine(
                     BrokerQuestion.ask(
                             broker,
@@ -159,6 +182,13 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
     }
 
     /** @param logEnd the result if there is no such message. It is from before the search, so it skips no new one */
+    private CompletionStage<Long> positionAt(LightQueue queue, long millis, long logEnd) {
+        return queue.parts().stream()
+                .map(part -> positionAt(part, millis, logEnd))
+                .reduce((one, other) -> one.thenCombine(other, Math::min))
+                .orElseThrow();
+    }
+
     private CompletionStage<Long> positionAt(QueueAddress queue, long millis, long logEnd) {
         if (millis == Long.MAX_VALUE) {
             return CompletableFuture.completedStage(logEnd);
@@ -204,20 +234,19 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
         CompletionStage<Recent> all = CompletableFuture.completedStage(new Recent(List.of(), true));
         for (Broker broker : cluster.expected()) {
             all = all.thenCombine(
-                    BrokerQuestion.ask(broker, () -> latest(QueueAddress.ofLightQueue(broker, queue.value()), most)),
+                    BrokerQuestion.ask(broker, () -> latest(open(broker, queue), most)),
                     (others, latest) -> others.plus(latest.since(millis)));
         }
         return all;
     }
 
-    private CompletionStage<Recent> latest(QueueAddress queue, int most) {
-        return cluster.calls().maxOffsetIfExists(queue).thenCompose(end -> {
-            long last = end.orElse(0L);
-            return read(queue, Math.max(0, last - most), last, new ArrayList<>(), last <= most)
-                    .thenApply(all -> all.entries().size() <= most
-                            ? all
-                            : new Recent(all.entries().subList(0, most), false));
-        });
+    private CompletionStage<Recent> latest(LightQueue queue, int most) {
+        int entries = queue.mayHaveEntriesOfOthers() ? most + SEARCHED_IN_BUCKET : most;
+        return queue.end()
+                .thenCompose(last -> read(queue, Math.max(0, last - entries), last, new ArrayList<>(), last <= entries)
+                        .thenApply(all -> all.entries().size() <= most
+                                ? all
+                                : new Recent(all.entries().subList(0, most), false)));
     }
 
     /**
@@ -225,40 +254,40 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
      *
      * @param isComplete whether no message before {@code from} is left out
      */
-    private CompletionStage<Recent> read(
-            QueueAddress queue, long from, long end, List<Entry> found, boolean isComplete) {
+    private CompletionStage<Recent> read(LightQueue queue, long from, long end, List<Entry> found, boolean isComplete) {
         if (from >= end) {
             Collections.reverse(found); // sorting by time keeps the order of messages from the same millisecond
             return CompletableFuture.completedStage(new Recent(found, isComplete));
         }
-        return cluster.calls()
-                .pull(queue, PullFilter.ALL, from, (int) (end - from), 0)
-                .thenCompose(pulled -> {
-                    CompletionStage<Void> added = CompletableFuture.completedStage(null);
-                    for (MessageExt stored : pulled.messages()) {
-                        added = added.thenCombine(entriesOf(queue, stored), (done, entries) -> {
-                            found.addAll(entries);
-                            return null;
-                        });
-                    }
-                    return added.thenCompose(done -> {
-                        int size = found.size();
-                        leaveOutOldest(found);
-                        boolean hasAll = found.size() == size && (isComplete || pulled.min() >= from);
-                        return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
-                    });
+        return queue.pull(from, (int) (end - from), 0).thenCompose(pulled -> {
+            CompletionStage<Void> added = CompletableFuture.completedStage(null);
+            for (MessageExt stored : pulled.messages()) {
+                added = added.thenCombine(entriesOf(queue, stored), (done, entries) -> {
+                    found.addAll(entries);
+                    return null;
                 });
+            }
+            return added.thenCompose(done -> {
+                int size = found.size();
+                leaveOutOldest(found);
+                boolean hasAll = found.size() == size && (isComplete || pulled.min() >= from);
+                return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
+            });
+        });
     }
 
     /** The message itself, or those of the queue that it refers to. */
-    private CompletionStage<List<Entry>> entriesOf(QueueAddress queue, MessageExt stored) {
+    private CompletionStage<List<Entry>> entriesOf(LightQueue queue, MessageExt stored) {
+        if (!queue.has(stored)) {
+            return CompletableFuture.completedStage(List.of());
+        }
         long position = queue.broker().positionOf(stored.getCommitLogOffset());
         Reference reference = Reference.decode(stored);
         if (reference == null) {
             return CompletableFuture.completedStage(
                     entryOf(queue, stored, position).toList());
         }
-        List<Integer> numbers = reference.numbersIn(queue.topic());
+        List<Integer> numbers = reference.numbersIn(queue.name());
         return new ReferencedMessages(cluster.calls(), queue.broker())
                 .read(numbers.stream().map(reference.targets()::get).toList())
                 .thenApply(read -> numbers.stream()
@@ -267,7 +296,7 @@ public record QueueInspector(Cluster cluster) implements StoredQueues {
                         .toList());
     }
 
-    private static Stream<Entry> entryOf(QueueAddress queue, @Nullable MessageExt stored, long position) {
+    private static Stream<Entry> entryOf(LightQueue queue, @Nullable MessageExt stored, long position) {
         Message message = stored == null || MessageCodec.isCopy(stored) ? null : MessageCodec.decode(stored);
         return stored == null || message == null
                 ? Stream.empty()

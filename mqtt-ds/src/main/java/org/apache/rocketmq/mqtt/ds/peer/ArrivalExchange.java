@@ -37,6 +37,7 @@ import org.apache.rocketmq.mqtt.ds.directory.InterestedNodes;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
+import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     private final Peers peers;
     private final InterestedNodes interested;
     private final ArrivalListener own;
+    private final MissedMessageSweep sweep;
     private final Cluster cluster;
     private final Function<String, PeerOutbox> newOutbox;
     private final FutureGenerationNotices futureGenerations;
@@ -75,6 +77,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             Peers peers,
             InterestedNodes interested,
             ArrivalListener own,
+            MissedMessageSweep sweep,
             Cluster cluster,
             BiFunction<String, Payload, CompletionStage<Void>> store,
             boolean takesMessages,
@@ -85,6 +88,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.isCluster = !(peers instanceof NoPeers);
         this.interested = interested;
         this.own = own;
+        this.sweep = sweep;
         this.cluster = cluster;
         this.takesMessages = takesMessages;
         PeerOutbox.SentNotices sent = new PeerOutbox.SentNotices(meters);
@@ -227,7 +231,12 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     private void sendRecent(QueueName queue, String node) {
-        recent.of(queue, System.nanoTime()).forEach(notice -> send(node, notice));
+        long now = System.nanoTime();
+        recent.of(queue, now).forEach(notice -> send(node, notice));
+        ArrivalNotice forgotten = recent.forgotten(now);
+        if (forgotten != null) {
+            send(node, forgotten.asLost(ArrivalNotice.SOME_FORGOTTEN));
+        }
     }
 
     void countInvalid() {
@@ -250,7 +259,11 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         }
         for (ArrivalNotice notice : decoded.notices()) {
             Broker broker = cluster.broker(notice.broker());
-            if (broker == null) {
+            if (notice.queue().equals(ArrivalNotice.SOME_DROPPED)) {
+                sweep.checkAll();
+            } else if (notice.queue().equals(ArrivalNotice.SOME_FORGOTTEN)) {
+                sweep.checkNewSubscriptions();
+            } else if (broker == null) {
                 invalid.increment();
                 LOG.debug("from={} broker={} queue={} unknown broker", from, notice.broker(), notice.queue());
             } else if (broker.isOfLaterGeneration(notice.position())) {

@@ -31,12 +31,25 @@ record ArrivalNotice(
 
     private static final byte VERSION = 1;
 
+    // No queue has these names, so gateways of earlier releases ignore notices with them.
+
+    /** Notices of any queue were dropped. */
+    static final QueueName SOME_DROPPED = new QueueName("~dropped");
+
+    /** Notices from just before a subscription may be missing. */
+    static final QueueName SOME_FORGOTTEN = new QueueName("~forgotten");
+
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
         this(queue, broker, position, message, Content.WHOLE);
     }
 
     ArrivalNotice(QueueName queue, String broker, long position) {
         this(queue, broker, position, null);
+    }
+
+    /** A notice that stands for this one and others that are lost. */
+    ArrivalNotice asLost(QueueName how) {
+        return new ArrivalNotice(how, broker, ArrivalListener.UNKNOWN);
     }
 
     ArrivalNotice withoutMessage() {

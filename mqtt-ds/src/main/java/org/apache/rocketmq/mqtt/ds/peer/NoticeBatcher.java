@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends notices to one node, one request at a time, and merges those that come meanwhile. Thread-safe. */
 final class NoticeBatcher {
 
-    private static final int MOST_WAITING = 10_000;
+    static final int MOST_WAITING = 10_000;
 
     /** Notices in one request: at most a few hundred kilobytes. */
     private static final int MOST_AT_ONCE = 1_000;

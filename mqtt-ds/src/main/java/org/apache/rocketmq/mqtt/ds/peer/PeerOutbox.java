@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -35,13 +37,14 @@ final class PeerOutbox {
     private final NoticeBatcher link;
     private final NoticeBatcher topic;
     private final AtomicLong links = new AtomicLong();
+    private final AtomicBoolean hasDropped = new AtomicBoolean();
     private volatile boolean takesMessages;
     private volatile boolean closed;
 
     /** Whether notices have gone through the light queue since the link last answered. */
     private volatile boolean hasDelays;
 
-    /** Counters for all nodes. The other node finds dropped notices with its {@code MissedMessageSweep}. */
+    /** Counters for all nodes. */
     record SentNotices(Meters.Counter requests, Meters.Counter byLink, Meters.Counter byTopic, Meters.Counter dropped) {
 
         SentNotices(Meters meters) {
@@ -64,8 +67,10 @@ final class PeerOutbox {
         this.store = store;
         this.scheduler = scheduler;
         this.sent = sent;
-        this.topic = new NoticeBatcher(
-                batch -> store(batch.notices()), lost -> sent.dropped().increment());
+        this.topic = new NoticeBatcher(batch -> store(batch.notices()), lost -> {
+            sent.dropped().increment();
+            hasDropped.set(true);
+        });
         this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughQueue);
         linked();
     }
@@ -138,7 +143,11 @@ final class PeerOutbox {
 
     private CompletionStage<Void> store(List<ArrivalNotice> notices) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        attempt(notices.size(), ArrivalNotice.encode(notices), done);
+        List<ArrivalNotice> all = new ArrayList<>(notices);
+        if (hasDropped.getAndSet(false)) { // notices are dropped while others wait, so a batch follows
+            all.add(notices.get(0).asLost(ArrivalNotice.SOME_DROPPED));
+        }
+        attempt(notices.size(), ArrivalNotice.encode(all), done);
         return done;
     }
 

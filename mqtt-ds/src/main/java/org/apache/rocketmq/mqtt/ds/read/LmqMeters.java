@@ -17,6 +17,7 @@ final class LmqMeters {
     final Meters.Counter undecodable;
     final Meters.Counter expired;
     final Meters.Counter copiesSkipped;
+    final Meters.Counter entriesOfOthers;
     final Meters.Counter displaced;
     final Meters.Counter offsetResets;
     final Meters.Timer arrivalToRead;
@@ -34,6 +35,7 @@ final class LmqMeters {
         expired = meters.discard("expired_at_broker");
         undecodable = meters.discard("undecodable");
         copiesSkipped = meters.counter("mqtt_copies_skipped");
+        entriesOfOthers = meters.counter("mqtt_bucket_entries_skipped");
         displaced = meters.discard("displaced_by_copy");
         offsetResets = meters.counter("mqtt_store_resets");
         arrivalToRead = meters.timer("mqtt_pull_latency", "kind", "tail");

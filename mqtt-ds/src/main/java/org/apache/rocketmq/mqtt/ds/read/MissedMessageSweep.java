@@ -2,14 +2,9 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -17,17 +12,16 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
-import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.read.SweepPlan.Check;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for messages in the subscribed queues that no gateway announced. Checks all queues when arrivals may have been
- * lost: after a link was restored, a gateway died, or others may have declared this one dead. Checks quiet queues at
- * active brokers in a slow, continuous round, where it should find none. Never creates a queue. One round runs at a
- * time, with a limited number of requests. Owned by the scheduler's thread.
+ * Looks for messages in the subscribed queues that no gateway announced. Checks all queues when notices may have been
+ * lost: after a link was restored, a gateway died or dropped notices, or others may have declared this one dead. Otherwise
+ * it follows a {@link SweepPlan}. One round runs at a time, with a limited number of requests. Owned by the scheduler's
+ * thread.
  */
 public final class MissedMessageSweep implements AutoCloseable {
 
@@ -44,10 +38,10 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Scheduler scheduler;
     private final Meters.Counter checks;
     private final Meters.Counter found;
-    private final CommitLogGrowth growth = new CommitLogGrowth();
+    private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
     private boolean running;
-    private boolean fullRoundDue; // after the running one
+    private boolean isUrgentDue; // after the running round
     private List<Node> knownNodes = List.of();
     private boolean leaseWasSure = true;
 
@@ -55,23 +49,29 @@ public final class MissedMessageSweep implements AutoCloseable {
         this.queues = queues;
         this.cluster = cluster;
         this.scheduler = scheduler;
+        this.plan = new SweepPlan(queues.all());
         this.checks = meters.counter("mqtt_sweep_looks");
         this.found = meters.counter("mqtt_sweep_found");
     }
 
-    /** One pass over the subscribed queues at some brokers. A full one also checks queues with announced arrivals. */
-    private record Round(
-            Collection<Broker> brokers, boolean full, Iterator<SubscribedQueue> queues, Queue<Suspect> suspects) {}
-
-    /** Had messages that were not announced when it was checked. */
-    private record Suspect(SubscribedQueue queue, Broker broker) {}
-
     public void start(Nodes nodes, Peers peers, long everyMillis) {
+        plan.startWith(cluster.brokers());
         tasks = List.of(
-                scheduler.every(everyMillis, this::startQuietRound),
+                scheduler.every(everyMillis, this::startRegularRound),
                 scheduler.every(LEASE_MILLIS, () -> onLease(nodes.isLeaseSure())));
-        peers.onLink(node -> scheduler.after(0, this::startFullRound));
+        peers.onLink(node -> checkAll());
         nodes.listen(() -> scheduler.after(0, () -> onNodes(nodes.living())));
+    }
+
+    /** Notices of any queue may be lost. Any thread. */
+    public void checkAll() {
+        plan.checkAllAt(cluster.brokers());
+        scheduler.after(0, this::startUrgentRound);
+    }
+
+    /** Notices from just before recent subscriptions may be lost. Any thread. */
+    public void checkNewSubscriptions() {
+        plan.checkNewSubscriptions(System.nanoTime());
     }
 
     /** A node that died may not have announced its last messages. */
@@ -79,7 +79,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean isAnyGone = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (isAnyGone) {
-            startFullRound();
+            checkAll();
         }
     }
 
@@ -88,121 +88,73 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean isBack = isSure && !leaseWasSure;
         leaseWasSure = isSure;
         if (isBack) {
-            startFullRound();
+            checkAll();
         }
     }
 
-    private void startFullRound() {
-        fullRoundDue = running;
+    private void startUrgentRound() {
+        isUrgentDue = running;
         if (!running) {
-            startRound(cluster.brokers(), true);
+            run(plan.takeUrgent(cluster.brokers()).iterator());
         }
     }
 
-    private void startQuietRound() {
-        List<Broker> grown = running ? List.of() : growth.sinceLastCheck(cluster.brokers());
-        if (!grown.isEmpty()) {
-            startRound(grown, false);
+    private void startRegularRound() {
+        if (!running) {
+            run(plan.takeRegular(cluster.brokers(), System.nanoTime()).iterator());
         }
     }
 
-    private void startRound(Collection<Broker> brokers, boolean full) {
-        running = true;
-        continueRound(new Round(brokers, full, queues.all(), new ConcurrentLinkedQueue<>()));
-    }
-
-    private void continueRound(Round round) {
-        List<CompletionStage<Void>> requests = new ArrayList<>();
-        while (requests.size() < MAX_REQUESTS && round.queues().hasNext()) {
-            SubscribedQueue queue = round.queues().next();
-            for (Broker broker : round.brokers()) {
-                SharedQueueReader reader = queue.readers().get(broker);
-                boolean isQuiet = reader == null || !reader.takeHadArrival();
-                if (broker.isKnown() && (round.full() || isQuiet)) {
-                    requests.add(check(queue, broker, round));
-                } else {
-                    growth.checkAgain(broker);
-                }
+    private void run(Iterator<Check> round) {
+        running = round.hasNext();
+        if (running) {
+            List<CompletionStage<Void>> requests = new ArrayList<>();
+            while (requests.size() < MAX_REQUESTS && round.hasNext()) {
+                requests.add(check(round.next()));
             }
+            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round)));
+        } else if (isUrgentDue) {
+            startUrgentRound();
         }
-        Runnable next = round.queues().hasNext() ? () -> continueRound(round) : () -> endRound(round);
-        Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, next));
     }
 
-    private CompletionStage<Void> check(SubscribedQueue queue, Broker broker, Round round) {
+    private CompletionStage<Void> check(Check check) {
         checks.increment();
-        return cluster.calls()
-                .maxOffsetIfExists(
-                        QueueAddress.ofLightQueue(broker, queue.name().value()))
+        SubscribedQueue queue = check.queue();
+        return queues.reader(queue.name(), check.broker())
+                .queue()
+                .end()
                 .thenAccept(end -> {
-                    SharedQueueReader reader = queue.readers().get(broker);
-                    if (end.orElse(0L) > 0 && (reader == null || reader.isBehind(end.get()))) {
-                        queue.check(broker); // all messages may be older than the subscribers
-                        round.suspects().add(new Suspect(queue, broker));
+                    SharedQueueReader reader = queue.readers().get(check.broker());
+                    if (end > 0 && (reader == null || reader.isBehind(end))) {
+                        int readsBefore = reader == null ? 0 : reader.readsWithMessages();
+                        queue.check(check.broker()); // all entries may be older than the subscribers, or for others
+                        if (check.isSample()) {
+                            scheduler.after(GRACE_MILLIS, () -> countIfMissed(check, readsBefore));
+                        }
                     }
                 })
                 .exceptionally(fault -> {
-                    growth.checkAgain(broker);
-                    LOG.debug("queue={} broker={} check failed: {}", queue.name(), broker, fault.toString());
+                    plan.failed(check, System.nanoTime());
+                    LOG.debug("queue={} broker={} check failed: {}", queue.name(), check.broker(), fault.toString());
                     return null;
                 });
     }
 
-    private void endRound(Round round) {
-        if (!round.full() && !round.suspects().isEmpty()) {
-            scheduler.after(GRACE_MILLIS, () -> {
-                round.suspects().forEach(this::countIfMissed);
-                endRound();
-            });
-        } else {
-            endRound();
-        }
-    }
-
-    private void endRound() {
-        running = false;
-        if (fullRoundDue) {
-            startFullRound();
-        }
-    }
-
-    /** Counts a suspect if its messages were read and are still not announced. */
-    private void countIfMissed(Suspect suspect) {
-        SharedQueueReader reader = suspect.queue().readers().get(suspect.broker());
-        if (reader != null && reader.hasReadMessages() && !reader.takeHadArrival()) {
+    /** Counts a check if it made the reader find messages that are still not announced. */
+    private void countIfMissed(Check check, int readsBefore) {
+        SharedQueueReader reader = check.queue().readers().get(check.broker());
+        if (reader != null && reader.readsWithMessages() != readsBefore && !reader.takeHadArrival()) {
             found.increment();
             LOG.warn(
                     "queue={} broker={} had messages that were not announced",
-                    suspect.queue().name(),
-                    suspect.broker());
+                    check.queue().name(),
+                    check.broker());
         }
     }
 
     @Override
     public void close() {
         tasks.forEach(RepeatingTask::stop);
-    }
-
-    /** Tells which brokers stored messages since their queues were last checked. Guarded by this. */
-    static final class CommitLogGrowth {
-
-        private final Map<Broker, Long> checkedUpTo = new HashMap<>();
-
-        /** The brokers that stored messages since the last call, and those that {@link #checkAgain} named. */
-        synchronized List<Broker> sinceLastCheck(Collection<Broker> brokers) {
-            List<Broker> grown = new ArrayList<>();
-            for (Broker broker : brokers) {
-                Long before = checkedUpTo.put(broker, broker.mark());
-                if (before == null || before != broker.mark()) {
-                    grown.add(broker);
-                }
-            }
-            return grown;
-        }
-
-        /** A queue of the broker was not checked: the next call returns the broker in any case. */
-        synchronized void checkAgain(Broker broker) {
-            checkedUpTo.remove(broker);
-        }
     }
 }

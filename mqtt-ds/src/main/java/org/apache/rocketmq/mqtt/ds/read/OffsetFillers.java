@@ -14,8 +14,11 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -27,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * deleted since, the broker does not count a dead letter in its light queue. It assigns the same offset to the next
  * message, and drops that one: a filler, which is stored first. Extra fillers do no harm.
  */
-record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored) {
+record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Meters.Counter displaced)
+        implements LightQueue.PullListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(OffsetFillers.class);
     private static final long TIMEOUT_MILLIS = 3_000;
@@ -35,8 +39,44 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored) {
     private static final int MOST = 10_000;
     private static final Payload BODY = Payload.of(new byte[] {0});
 
+    @Override
+    public void onPulled(QueueAddress queue, long offset, PullResponse response) {
+        long at = Math.max(offset, response.next() - response.messages().size());
+        long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
+        for (MessageExt entry : response.messages()) {
+            lag = lagAfter(queue, entry, at++, lag);
+        }
+        if (lag > 0 && at == response.max() && queue.broker().takesMessages()) {
+            store(queue, lag);
+        }
+    }
+
+    /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
+    private long lagAfter(QueueAddress queue, MessageExt entry, long offset, long before) {
+        if (isFiller(entry)) {
+            return 0;
+        }
+        long assigned = MessageCodec.offsetIn(entry, queue.topic());
+        if (assigned < 0) {
+            return before;
+        }
+        if (CopyTopics.contain(entry.getTopic())) {
+            return assigned == offset ? before : before + 1;
+        }
+        long lag = Math.max(0, offset - assigned);
+        if (lag < before) {
+            displaced.add(before - lag);
+            LOG.warn(
+                    "queue={} offset={} dead letters took the offsets of {} messages: RocketMQ lost them, unless they were fillers",
+                    queue,
+                    offset,
+                    before - lag);
+        }
+        return lag;
+    }
+
     /** @param count number of messages that the broker would drop */
-    void store(QueueAddress queue, long count) {
+    private void store(QueueAddress queue, long count) {
         if (count > MOST) {
             LOG.error(
                     "queue={} was deleted and has a dead letter since: RocketMQ drops the next {} messages. Delete the queue again",

@@ -98,6 +98,12 @@ final class PullMonitor {
         return paused;
     }
 
+    /** Begins a pause after a pull, unless subscribers wait for a message. */
+    synchronized boolean rest() {
+        paused = latestUrgent <= readTo;
+        return paused;
+    }
+
     /** Returns false if there is no pause; otherwise the caller must pull. */
     synchronized boolean endPause(long nowNanos) {
         boolean wasPaused = paused;

@@ -13,12 +13,10 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
-import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.format.CopyTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -27,8 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
-record QueueReader(
-        BrokerCalls calls, QueueAddress queue, LmqMeters meters, OffsetFillers fillers, RecentBursts bursts) {
+record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
@@ -45,6 +42,16 @@ record QueueReader(
         boolean isAtEnd() {
             return first + messages.size() >= response.max();
         }
+
+        /** Whether there is anything to deliver. */
+        boolean hasMessages() {
+            for (StoredMessage entry : messages) {
+                if (entry.firstMessage().isDeliverable()) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     /** @param max messages, including those that references name; the first entry may name more */
@@ -54,7 +61,7 @@ record QueueReader(
 
     /** The first step of {@link #read}. */
     CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
-        return calls.pull(queue, PullFilter.ALL, offset, max, holdMillis);
+        return queue.pull(offset, max, holdMillis);
     }
 
     /**
@@ -69,20 +76,23 @@ record QueueReader(
         long first = count == 0 ? offset : Math.max(offset, response.next() - count);
         List<StoredMessage> messages = new ArrayList<>(count);
         List<Unresolved> references = new ArrayList<>(0);
-        long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
         int referenced = 0;
         long referencedBytes = 0;
         for (MessageExt stored : response.messages()) {
             long at = first + messages.size();
-            lag = lagAfter(stored, at, lag);
             long position = queue.broker().positionOf(Reference.lastOffsetOf(stored));
             queue.broker().sawMessageAt(position);
+            if (!queue.has(stored)) {
+                meters.entriesOfOthers.increment();
+                messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
+                continue;
+            }
             Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
             if (reference == null) {
                 messages.add(decode(stored, at, position));
                 continue;
             }
-            List<Integer> numbers = reference.numbersIn(queue.topic());
+            List<Integer> numbers = reference.numbersIn(queue.name());
             references.add(new Unresolved(messages.size(), reference, numbers));
             messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
             referenced += numbers.size();
@@ -92,11 +102,6 @@ record QueueReader(
             if (referenced >= max || referencedBytes >= MOST_REFERENCED_BYTES) {
                 break;
             }
-        }
-        if (lag > 0
-                && first + messages.size() == response.max()
-                && queue.broker().takesMessages()) {
-            fillers.store(queue, lag);
         }
         List<Unresolved> unannounced =
                 references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
@@ -174,30 +179,6 @@ record QueueReader(
                 StoredMessage.ofParts(entry.offset(), entry.commitLogOffset(), entry.storedAtMillis(), parts));
     }
 
-    /** Messages name the offset that the broker assigned, dead letters that of the original: they were not counted. */
-    private long lagAfter(MessageExt stored, long offset, long before) {
-        if (OffsetFillers.isFiller(stored)) {
-            return 0;
-        }
-        long assigned = MessageCodec.offsetIn(stored, queue.topic());
-        if (assigned < 0) {
-            return before;
-        }
-        if (CopyTopics.contain(stored.getTopic())) {
-            return assigned == offset ? before : before + 1;
-        }
-        long lag = Math.max(0, offset - assigned);
-        if (lag < before) {
-            meters.displaced.add(before - lag);
-            LOG.warn(
-                    "queue={} offset={} dead letters took the offsets of {} messages: RocketMQ lost them, unless they were fillers",
-                    queue,
-                    offset,
-                    before - lag);
-        }
-        return lag;
-    }
-
     /** Entries that are no MQTT message keep their offset, so that cursors move past them. */
     private StoredMessage decode(MessageExt stored, long offset, long position) {
         boolean isCopy = MessageCodec.isCopy(stored);
@@ -215,22 +196,19 @@ record QueueReader(
                     stored.getMsgId());
             return StoredMessage.undeliverable(offset, position, stored.getStoreTimestamp());
         }
-        int attempts = MessageCodec.attempts(stored, queue.topic());
+        int attempts = MessageCodec.attempts(stored, queue.name());
         return new StoredMessage(message, offset, position, stored.getStoreTimestamp(), attempts);
     }
 
     /** The offset of the first message at or after a log position; the end of the queue if there is none. */
     CompletionStage<Found> locate(long position) {
         meters.offsetSearches.increment();
-        return queue.broker().offsetSearches().run(() -> new QueueOffsetSearch(calls, queue, position).run());
+        return queue.broker().offsetSearches().run(() -> queue.locate(position));
     }
 
-    /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */
+    /** See {@link LightQueue#end}. */
     CompletionStage<Long> endOffset() {
-        return queue.broker()
-                .offsetSearches()
-                .run(() -> calls.maxOffsetIfExists(queue))
-                .thenApply(end -> end.orElse(0L));
+        return queue.broker().offsetSearches().run(queue::end);
     }
 
     /** How many entries have expired from an offset on, which is before the end. */
@@ -249,7 +227,7 @@ record QueueReader(
         }
         return calls.messageAt(queue.broker(), position)
                 .thenApply(found -> found.filter(
-                                stored -> MessageCodec.queueNames(stored).contains(queue.topic()))
+                                stored -> MessageCodec.queueNames(stored).contains(queue.name()))
                         .map(stored -> decode(stored, offset, position))
                         .filter(StoredMessage::isDeliverable));
     }
@@ -257,7 +235,7 @@ record QueueReader(
     private CompletionStage<Optional<StoredMessage>> readPart(int number, long position) {
         return calls.messageAt(queue.broker(), position - number).thenCompose(found -> {
             Reference reference = found.map(Reference::decode).orElse(null);
-            if (reference == null || !reference.numbersIn(queue.topic()).contains(number)) {
+            if (reference == null || !reference.numbersIn(queue.name()).contains(number)) {
                 return CompletableFuture.completedStage(Optional.empty());
             }
             long last = position - number + reference.targets().size() - 1;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -37,6 +38,9 @@ final class SharedQueueReader implements SharedQueue {
     private static final int MAX_MESSAGES_PER_PULL = 256;
     private static final int MAX_EMPTY_PULLS = 12;
 
+    /** An hour of the usual sweeps: the index of a broker can stand still until an operator helps. */
+    private static final int CHECKS_FOR_LATE_MESSAGE = 120;
+
     /** Between pulls, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
 
@@ -49,6 +53,7 @@ final class SharedQueueReader implements SharedQueue {
     private final PullMonitor monitor = new PullMonitor();
     private final QueueWindow window;
     private final CatchUpReader catchUp;
+    private final AtomicInteger readsWithMessages = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean hadArrival; // since the last sweep
     private volatile boolean checking; // pulls are not held: the queue may well be empty
@@ -90,6 +95,11 @@ final class SharedQueueReader implements SharedQueue {
     @Override
     public long latestAtMostOnce() {
         return window.latestAtMostOnce();
+    }
+
+    @Override
+    public boolean mayHaveEntriesOfOthers() {
+        return reader.queue().mayHaveEntriesOfOthers();
     }
 
     /** Whether the queue has or may have messages from a log position on. */
@@ -187,6 +197,11 @@ final class SharedQueueReader implements SharedQueue {
         return window.start() != null && window.end() < end;
     }
 
+    /** Changes whenever something to deliver is read. */
+    int readsWithMessages() {
+        return readsWithMessages.get();
+    }
+
     boolean hasReadMessages() {
         return window.hasReadMessages();
     }
@@ -274,7 +289,9 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().pulls.increment();
         PullMonitor.Pull mine = monitor.begin();
         planOverdueCheck();
-        long holdMillis = checking ? 0 : context.holdMillis();
+        // Messages of other queues end a held pull at a bucket, and would keep all its readers going.
+        boolean holds = !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
+        long holdMillis = holds ? context.holdMillis() : 0;
         long offset = window.end();
         reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis).whenComplete((response, fault) -> {
             if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
@@ -351,7 +368,13 @@ final class SharedQueueReader implements SharedQueue {
         }
         queue.signal(this);
         checking = false;
-        if (!closed && !window.isCatchingUp() && monitor.pause()) {
+        boolean hasMessages = result.hasMessages();
+        if (hasMessages) {
+            readsWithMessages.incrementAndGet();
+        }
+        // Without a held pull, only a pause keeps the window until the subscribers have read it.
+        boolean rests = hasMessages && result.isAtEnd() && reader.queue().expectsBucket();
+        if (!closed && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
             stepAfterPause();
         } else {
             step();
@@ -421,6 +444,7 @@ final class SharedQueueReader implements SharedQueue {
                     broker(),
                     window.end());
             window.forgetAnnounced();
+            queue.checks.add(CHECKS_FOR_LATE_MESSAGE, System.nanoTime());
             queue.signalNothingNew();
         }
         emptyPulls = 0;

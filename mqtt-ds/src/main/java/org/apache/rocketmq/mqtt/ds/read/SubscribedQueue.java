@@ -32,6 +32,8 @@ final class SubscribedQueue {
 
     private boolean closed; // guarded by this
 
+    final DueChecks checks = new DueChecks();
+
     /** The latest send of this gateway to the queue: see {@link StartingSubscriptions}. */
     volatile @Nullable CompletionStage<?> lastSend;
 
@@ -123,6 +125,13 @@ final class SubscribedQueue {
         return null;
     }
 
+    /** The end of the queue from the search that is running at a broker; null if none is. */
+    @Nullable
+    CompletionStage<Long> endOfSearchAt(String broker) {
+        Search search = searchAt(broker);
+        return search == null ? null : search.end;
+    }
+
     private synchronized void setRunning(Search search, boolean isRunning) {
         List<Search> changed = new ArrayList<>(searches);
         if (isRunning) {
@@ -139,8 +148,8 @@ final class SubscribedQueue {
         if (shared != null && shared.hasReadMessages() && shared.window().first() <= offset) {
             return CompletableFuture.completedStage(0L); // the subscriber gets them from the window
         }
-        Search search = searchAt(broker.name());
-        CompletionStage<Long> end = search == null ? reader.endOffset() : search.end;
+        CompletionStage<Long> searched = endOfSearchAt(broker.name());
+        CompletionStage<Long> end = searched == null ? reader.endOffset() : searched;
         return end.thenCompose(
                 known -> known > offset ? reader.expiredFrom(offset) : CompletableFuture.completedStage(0L));
     }
@@ -161,7 +170,7 @@ final class SubscribedQueue {
 
     /**
      * Reads what a resumed subscriber missed. Most queues of a returning fleet have no such messages, and then get no
-     * reader before the next sweep. An existing reader gets them when they are announced.
+     * reader. An existing reader gets them when they are announced.
      */
     void readMissed(Broker broker, QueueReader reader) {
         if (!broker.isKnown() || readers.containsKey(broker)) {

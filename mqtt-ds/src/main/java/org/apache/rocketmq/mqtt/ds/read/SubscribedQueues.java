@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +29,8 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.jspecify.annotations.Nullable;
@@ -38,20 +38,28 @@ import org.jspecify.annotations.Nullable;
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
 public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener {
 
+    private static final int END_REQUESTS_PER_MINUTE = 600;
+
     private final Cluster cluster;
     private final Function<TopicFilter, CompletionStage<Void>> readBackendTopics;
     private final QueueReaderContext context;
+    private final BucketUse buckets;
     private final OffsetFillers fillers;
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final EarlyArrivals earlyArrivals = new EarlyArrivals();
     private final StartingSubscriptions starting;
+
+    /** A broker with RocksDB keeps each queue in its heap that it was asked for. A fleet must not cause that. */
+    private final Allowance endRequests = new Allowance(END_REQUESTS_PER_MINUTE, System.nanoTime());
+
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
 
     /** @param readBackendTopics completes when matching messages of backend services are read from now on */
     public SubscribedQueues(
             ReadSettings settings,
             Cluster cluster,
+            BucketUse buckets,
             RecentBursts bursts,
             Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
             Scheduler scheduler,
@@ -60,14 +68,16 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         this.starting = new StartingSubscriptions(scheduler::after);
         this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
-        this.fillers =
-                new OffsetFillers(cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"));
+        this.buckets = buckets;
+        LmqMeters lmqMeters = new LmqMeters(meters);
+        this.fillers = new OffsetFillers(
+                cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"), lmqMeters.displaced);
         QueueWindow.Memory memory = new QueueWindow.Memory(settings.windowMemory());
         this.context = new QueueReaderContext(
                 scheduler,
                 settings.pullHold().toMillis(),
                 memory,
-                new LmqMeters(meters),
+                lmqMeters,
                 cluster.commitLogs()::refreshMark,
                 this::expect);
         for (Source source : Source.values()) {
@@ -177,6 +187,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         earlyArrivals
                 .since(name, subscriber.from)
                 .forEach((broker, position) -> joined.onArrival(broker, position, null));
+        long now = System.nanoTime();
+        joined.checks.subscribed(now);
+        if (earlyArrivals.mayHaveForgotten(subscriber.from, now)) {
+            joined.checks.add(1, now);
+        }
         return joined;
     }
 
@@ -194,12 +209,23 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
             @Override
             public CompletionStage<Long> endOffset(String name) {
-                return ask(name, broker -> reader(joined.name(), broker).endOffset());
+                if (buckets.hasBegun()) {
+                    return CompletableFuture.completedStage(-1L); // offsets do not count the messages of this queue
+                }
+                CompletionStage<Long> searched = joined.endOfSearchAt(name);
+                if (searched != null) {
+                    return searched;
+                }
+                return endRequests.tryTake(System.nanoTime())
+                        ? ask(name, broker -> reader(joined.name(), broker).endOffset())
+                        : CompletableFuture.completedStage(-1L);
             }
 
             @Override
             public CompletionStage<Long> expiredFrom(String name, long offset) {
-                return ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset));
+                return buckets.hasBegun()
+                        ? CompletableFuture.completedStage(0L)
+                        : ask(name, broker -> joined.expiredFrom(broker, reader(joined.name(), broker), offset));
             }
 
             @Override
@@ -245,8 +271,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         }
     }
 
-    Iterator<SubscribedQueue> all() {
-        return queues.values().iterator();
+    Collection<SubscribedQueue> all() {
+        return queues.values();
     }
 
     /** Subscribers that resumed while the broker was away have not read there yet, or only from a slave. */
@@ -272,8 +298,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         }
     }
 
-    private QueueReader reader(QueueName queue, Broker broker) {
-        return new QueueReader(
-                cluster.calls(), QueueAddress.ofLightQueue(broker, queue.value()), context.meters(), fillers, bursts);
+    QueueReader reader(QueueName name, Broker broker) {
+        LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers);
+        return new QueueReader(cluster.calls(), queue, context.meters(), bursts);
     }
 }

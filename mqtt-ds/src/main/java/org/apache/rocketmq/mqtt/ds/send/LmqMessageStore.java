@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -85,6 +86,7 @@ public final class LmqMessageStore implements MessageStore {
                 scheduler,
                 pauses,
                 settings.sendTimeout().toMillis(),
+                directories.placement(),
                 new PropertyRules(
                         directories.topics()::isCompacted, cluster.calls()::queueExists, System::nanoTime, meters),
                 new SendResultLog(meters, System::nanoTime),
@@ -99,7 +101,11 @@ public final class LmqMessageStore implements MessageStore {
     }
 
     public record Directories(
-            ParentTopics parents, TopicDirectory topics, QueueDirectory queues, RecentBursts bursts) {}
+            ParentTopics parents,
+            TopicDirectory topics,
+            QueueDirectory queues,
+            QueuePlacement placement,
+            RecentBursts bursts) {}
 
     /** Names the masters at which messages wait for a slave in vain. */
     public List<Finding> findings(Collection<Broker> masters) {

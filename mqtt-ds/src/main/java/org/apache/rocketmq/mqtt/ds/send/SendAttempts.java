@@ -72,6 +72,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 ? home.broker().keepsOrder()
                         && home.broker().capabilities().hasLightQueues()
                         && context.topics().hasLightQueues(key.parent())
+                        && !context.placement().mustWait()
                 : takesBatches(home);
     }
 
@@ -100,6 +101,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         }
         if (message.needsLightQueues() && !context.topics().hasLightQueues(key.parent())) {
             return retry("topic " + key.parent() + ": turned out to have no light queues");
+        }
+        if (message.needsLightQueues() && context.placement().mustWait()) {
+            return retry("topic " + key.parent() + ": the gateways are just beginning to use buckets");
         }
         String sought = message.keyToFind(context.pauses());
         if (sought == null) {
@@ -159,6 +163,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
         List<Content> contents = new ArrayList<>(messages.size());
         for (Outgoing each : messages) {
+            context.placement().place(home.broker(), each.properties);
             contents.add(new Content(context.rules().apply(key, home.broker(), each), Payload.of(each.body)));
         }
         boolean asBatch = messages.get(0).canBeInBatch() && takesBatches(home);

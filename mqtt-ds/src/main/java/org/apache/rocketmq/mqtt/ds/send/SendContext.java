@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ record SendContext(
         Scheduler scheduler,
         PauseDetector pauses,
         long sendTimeoutMillis,
+        QueuePlacement placement,
         PropertyRules rules,
         SendResultLog log,
         @Nullable ReplicationWaiter replication) {}

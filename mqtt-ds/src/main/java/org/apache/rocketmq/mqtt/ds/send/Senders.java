@@ -45,7 +45,6 @@ record Senders(
             List<QueueName> queues,
             @Nullable Once deduplication) {
         if (!queues.isEmpty()) {
-            queues.forEach(cluster::onLightQueueUse);
             encoded.properties().put(MessageProperties.DISPATCH_LIST, DispatchLists.join(queues));
         }
         Once hashed = deduplication == null ? null : deduplication.withKey(encoded.assignKey(deduplication.key()));

@@ -28,6 +28,13 @@ public final class Brokers {
         return broker;
     }
 
+    /** The broker answers a poll, so that it {@linkplain Broker#isKnown is known}. */
+    public static Broker polled(Broker broker, long commitLogOffset) {
+        broker.reaches(commitLogOffset);
+        broker.says(BrokerProgress.of(0, commitLogOffset, Map.of(), false));
+        return broker;
+    }
+
     /** The broker reports the end of its commit log. True if that starts a log generation. */
     public static boolean endsAt(Broker broker, long commitLogOffset) {
         CommitLogState loss = lossAt(broker, commitLogOffset);

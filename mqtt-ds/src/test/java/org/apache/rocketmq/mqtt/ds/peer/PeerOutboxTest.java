@@ -24,6 +24,7 @@ final class PeerOutboxTest {
 
     private final OneGateway other = new OneGateway();
     private final List<ArrivalNotice> stored = new ArrayList<>();
+    private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
 
     /** The connection to a gateway that answers at once. */
     private static final class OneGateway implements Peers {
@@ -69,7 +70,7 @@ final class PeerOutboxTest {
                 other,
                 (node, notices) -> {
                     stored.addAll(ArrivalNotice.decode(notices));
-                    return CompletableFuture.completedStage(null);
+                    return storing;
                 },
                 new DelayedTasks(),
                 new PeerOutbox.SentNotices(new CountingMeters()));
@@ -140,6 +141,20 @@ final class PeerOutboxTest {
                 .as("the first message of the new stream was offered after the one that takes another way")
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(notice(2).withoutMessage(), notice(4));
+    }
+
+    @Test
+    void tellsTheOtherGatewayOnceThatItHasDroppedNotices() {
+        other.isLinked = false;
+        storing = new CompletableFuture<>();
+        PeerOutbox outbox = outbox();
+        for (int i = 0; i < NoticeBatcher.MOST_WAITING + 10; i++) {
+            outbox.offer(new ArrivalNotice(new QueueName("%LMQ%" + i), "broker-a", i));
+        }
+        storing.complete(null);
+        assertThat(stored)
+                .filteredOn(each -> each.queue().equals(ArrivalNotice.SOME_DROPPED))
+                .hasSize(1);
     }
 
     private static ArrivalNotice notice(long position) {

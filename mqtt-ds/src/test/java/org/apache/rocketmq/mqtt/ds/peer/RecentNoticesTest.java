@@ -35,5 +35,7 @@ final class RecentNoticesTest {
             recent.add(new ArrivalNotice(new QueueName("%LMQ%q" + i), "a", i), 1);
         }
         assertThat(recent.of(QUEUE, 1)).isEmpty();
+        assertThat(recent.forgotten(1)).isEqualTo(new ArrivalNotice(QUEUE, "a", 5));
+        assertThat(recent.forgotten(RecentNotices.AGE_SECONDS * SECOND)).isNull();
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -53,5 +54,12 @@ final class EarlyArrivalsTest {
         }
         assertThat(arrivals.since(QUEUE, StartPoint.EARLIEST)).isEmpty();
         assertThat(arrivals.since(busy, StartPoint.EARLIEST)).hasSize(1);
+        long now = System.nanoTime();
+        assertThat(arrivals.mayHaveForgotten(new StartPoint(Map.of("broker-a", 100L)), now))
+                .isTrue();
+        assertThat(arrivals.mayHaveForgotten(new StartPoint(Map.of("broker-a", 101L)), now))
+                .isFalse();
+        assertThat(arrivals.mayHaveForgotten(StartPoint.EARLIEST, now + TimeUnit.MINUTES.toNanos(1)))
+                .isFalse();
     }
 }

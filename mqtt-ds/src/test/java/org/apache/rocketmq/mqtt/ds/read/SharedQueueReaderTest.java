@@ -26,8 +26,8 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -74,11 +74,7 @@ final class SharedQueueReaderTest {
         broker = Objects.requireNonNull(cluster.broker("broker-a"));
         LmqMeters lmqMeters = new LmqMeters(meters);
         calls = new QueueReader(
-                cluster.calls(),
-                QueueAddress.ofLightQueue(broker, QUEUE.value()),
-                lmqMeters,
-                new OffsetFillers(cluster.calls(), "MQTT_DISPATCH", meters.counter("fillers")),
-                new RecentBursts());
+                cluster.calls(), Buckets.ownQueue(cluster.calls(), broker, QUEUE), lmqMeters, new RecentBursts());
         reader = new SharedQueueReader(
                 subscribed,
                 calls,

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
-import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -118,11 +118,7 @@ final class SubscribedQueueTest {
         return new SharedQueueReader(
                 subscribed,
                 new QueueReader(
-                        Brokers.silent(),
-                        QueueAddress.ofLightQueue(at, QUEUE.value()),
-                        meters,
-                        new OffsetFillers(Brokers.silent(), "MQTT_DISPATCH", new CountingMeters().counter("fillers")),
-                        new RecentBursts()),
+                        Brokers.silent(), Buckets.ownQueue(Brokers.silent(), at, QUEUE), meters, new RecentBursts()),
                 from,
                 new QueueReaderContext(
                         scheduler,

@@ -41,6 +41,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -233,6 +234,7 @@ final class FailoverTest {
                         new ParentTopics("default", Set.of()),
                         new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                         new QueueDirectory(routes),
+                        Buckets.inOwnQueues(),
                         new RecentBursts()),
                 scheduler,
                 new PauseDetector(),

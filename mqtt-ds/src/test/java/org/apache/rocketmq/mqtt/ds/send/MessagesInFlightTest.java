@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -78,6 +79,7 @@ final class MessagesInFlightTest {
                     new ParentTopics("default", Set.of()),
                     new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                     new QueueDirectory(routes),
+                    Buckets.inOwnQueues(),
                     new RecentBursts()),
             scheduler,
             new PauseDetector(),

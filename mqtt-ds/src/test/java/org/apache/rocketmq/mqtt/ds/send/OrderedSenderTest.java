@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.junit.jupiter.api.Test;
 
@@ -109,6 +110,7 @@ final class OrderedSenderTest {
                 delayed,
                 new PauseDetector(),
                 1_000,
+                Buckets.inOwnQueues(),
                 new PropertyRules(topic -> false, calls::queueExists, System::nanoTime, meters),
                 new SendResultLog(meters, System::nanoTime),
                 null);

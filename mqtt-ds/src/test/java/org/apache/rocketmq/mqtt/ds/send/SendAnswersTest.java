@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
@@ -258,6 +259,7 @@ final class SendAnswersTest {
                         new ParentTopics("default", Set.of()),
                         new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                         new QueueDirectory(routes),
+                        Buckets.inOwnQueues(),
                         new RecentBursts()),
                 scheduler,
                 new PauseDetector(),

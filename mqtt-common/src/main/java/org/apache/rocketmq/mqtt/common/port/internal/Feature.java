@@ -14,5 +14,8 @@ public enum Feature {
      * Stored sessions know their queue offsets and which messages beyond their positions were sent, a claim tells which
      * one it has fenced, and a claim that has ended with its lease can store its last changes.
      */
-    SENT_AHEAD
+    SENT_AHEAD,
+
+    /** Messages of a light queue may be in a bucket, which many light queues share. */
+    BUCKETS
 }

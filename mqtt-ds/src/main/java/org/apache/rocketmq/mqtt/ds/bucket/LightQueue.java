@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the messages of a filter or a client at one broker: from its own queue, and once gateways use buckets, merged
+ * with its bucket. Offsets then also count entries of other queues: see {@link #has}. They do not change when the use of
+ * buckets begins. Thread-safe.
+ */
+public final class LightQueue {
+
+    private final BrokerCalls calls;
+    private final BucketUse buckets;
+    private final QueueAddress own;
+    private final PullListener listener;
+    private volatile @Nullable View view;
+
+    /** Sees the answers of the broker, with the offsets that the broker has assigned. */
+    @FunctionalInterface
+    public interface PullListener {
+        void onPulled(QueueAddress queue, long offset, PullResponse response);
+    }
+
+    /** What a merged queue remembers holds only for one log. */
+    private record View(ReadSource source, MergedQueue merged) {}
+
+    public LightQueue(BrokerCalls calls, BucketUse buckets, Broker broker, QueueName name, PullListener listener) {
+        this.calls = calls;
+        this.buckets = buckets;
+        this.own = QueueAddress.ofLightQueue(broker, name.value());
+        this.listener = listener;
+    }
+
+    public Broker broker() {
+        return own.broker();
+    }
+
+    public String name() {
+        return own.topic();
+    }
+
+    /** The queues of the broker that may have its messages. */
+    public List<QueueAddress> parts() {
+        return buckets.isUnused() ? List.of(own) : List.of(own, bucket());
+    }
+
+    private QueueAddress bucket() {
+        return QueueAddress.ofLightQueue(broker(), LmqNames.bucketOf(name()));
+    }
+
+    /** False for an entry that is in the bucket for other queues. */
+    public boolean has(MessageExt entry) {
+        return !MessageCodec.isInBucket(entry) || MessageCodec.queueNames(entry).contains(name());
+    }
+
+    /** Whether differences of offsets may count entries of other queues. */
+    public boolean mayHaveEntriesOfOthers() {
+        return buckets.hasBegun();
+    }
+
+    /** Whether a held pull would wait at the bucket, and so also end for messages of other queues. */
+    public boolean expectsBucket() {
+        View known = view;
+        return buckets.hasBegun() && (known == null || known.merged.expectsBucket());
+    }
+
+    /** See {@link BrokerCalls#pull}. */
+    public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+        return ask(
+                () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, holdMillis)),
+                merged -> merged.pull(offset, max, holdMillis));
+    }
+
+    /** The offset of the first entry at or after a log position; the end of the queue if there is none. */
+    public CompletionStage<Found> locate(long position) {
+        return ask(() -> new Stored(own).locate(position), merged -> merged.locate(position));
+    }
+
+    /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */
+    public CompletionStage<Long> end() {
+        return ask(() -> endAtMaster(own), merged -> endAtMaster(own).thenCombine(endAtMaster(bucket()), Long::sum));
+    }
+
+    private CompletionStage<Long> endAtMaster(QueueAddress queue) {
+        return calls.maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L));
+    }
+
+    /** An answer of the own queue alone counts if the buckets were still unused when it arrived. */
+    private <T> CompletionStage<T> ask(
+            Supplier<CompletionStage<T>> ofOwn, Function<MergedQueue, CompletionStage<T>> ofBoth) {
+        if (!buckets.isUnused()) {
+            return askBoth(ofBoth);
+        }
+        return ofOwn.get()
+                .thenCompose(answer -> buckets.isUnused() ? CompletableFuture.completedStage(answer) : askBoth(ofBoth));
+    }
+
+    private <T> CompletionStage<T> askBoth(Function<MergedQueue, CompletionStage<T>> request) {
+        ReadSource source = broker().readSource();
+        View known = view;
+        if (known == null || !known.source.equals(source)) {
+            known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket()), this::has));
+            view = known;
+        }
+        return request.apply(known.merged).thenApply(answer -> {
+            if (!broker().readSource().equals(source)) {
+                view = null;
+                throw new GatewayException(Category.RETRY, this + ": another server or log answers now");
+            }
+            return answer;
+        });
+    }
+
+    private CompletionStage<PullResponse> report(QueueAddress queue, long offset, CompletionStage<PullResponse> pull) {
+        return pull.thenApply(response -> {
+            listener.onPulled(queue, offset, response);
+            return response;
+        });
+    }
+
+    @Override
+    public String toString() {
+        return own.toString();
+    }
+
+    /** A queue as the broker has it. */
+    private final class Stored implements OffsetQueue {
+        private final QueueAddress queue;
+
+        Stored(QueueAddress queue) {
+            this.queue = queue;
+        }
+
+        @Override
+        public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+            return report(queue, offset, calls.pullLatest(queue, offset, max, holdMillis));
+        }
+
+        @Override
+        public CompletionStage<Found> locate(long position) {
+            return new QueueOffsetSearch(calls, queue, position).run();
+        }
+
+        @Override
+        public CompletionStage<Long> end() {
+            return calls.readableEnd(queue);
+        }
+
+        @Override
+        public String toString() {
+            return queue.toString();
+        }
+    }
+}

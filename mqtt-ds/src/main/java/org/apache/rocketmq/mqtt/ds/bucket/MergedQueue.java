@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.bucket.Splits.Split;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A light queue and its bucket as one queue, in the order of the commit log. The offset of an entry is the number of
+ * entries before it in both.
+ *
+ * <p>The two cannot be read at one instant. But a broker indexes its log in order, so an answer lacks nothing that is
+ * before an entry of an earlier answer. The parts are therefore asked one after the other, and entries behind the last
+ * one of the first answer are left for later. Both parts must be read from one server. Thread-safe.
+ */
+final class MergedQueue implements OffsetQueue {
+
+    /** The place in the log of an entry that has expired: before all others. */
+    private static final long EXPIRED = -1;
+
+    private final Part own;
+    private final Part bucket;
+    private final Predicate<MessageExt> isWanted;
+    private final Splits splits = new Splits();
+
+    /** The part that had the last wanted message, and probably gets the next one. Null until that is known. */
+    private volatile @Nullable Part likely;
+
+    private static final class Part {
+        final OffsetQueue queue;
+
+        /** Pulling from a queue creates it, and that is what buckets avoid. */
+        volatile boolean exists;
+
+        Part(OffsetQueue queue) {
+            this.queue = queue;
+        }
+
+        CompletionStage<Long> end() {
+            return queue.end().thenApply(end -> {
+                exists = end > 0;
+                return end;
+            });
+        }
+
+        CompletionStage<Page> read(long offset, int max) {
+            if (exists || offset > 0) {
+                return pull(offset, max, 0);
+            }
+            return end().thenCompose(end -> end > 0
+                    ? pull(offset, max, 0)
+                    : CompletableFuture.completedStage(new Page(this, 0, List.of(), 0, 0)));
+        }
+
+        CompletionStage<Page> pull(long offset, int max, long holdMillis) {
+            return queue.pull(offset, max, holdMillis).thenApply(pulled -> {
+                // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
+                long first = Math.max(offset, pulled.next() - pulled.messages().size());
+                return new Page(this, first, pulled.messages(), pulled.min(), pulled.max());
+            });
+        }
+
+        CompletionStage<Long> placeOf(long offset) {
+            return pull(offset, 1, 0).thenApply(page -> {
+                if (page.first == offset && page.entries.isEmpty()) {
+                    throw new GatewayException(Category.RETRY, queue + " has no entry at offset " + offset);
+                }
+                return page.first > offset ? EXPIRED : page.placeOf(0);
+            });
+        }
+    }
+
+    /** @param first offset of the first entry; above the requested one if entries have expired */
+    private record Page(Part part, long first, List<MessageExt> entries, long min, long end) {
+
+        /** {@link Long#MAX_VALUE} behind the last entry. */
+        long placeOf(int index) {
+            return index < entries.size() ? entries.get(index).getCommitLogOffset() : Long.MAX_VALUE;
+        }
+
+        long lastPlace() {
+            return entries.isEmpty() ? EXPIRED : placeOf(entries.size() - 1);
+        }
+
+        boolean isAtEnd() {
+            return first + entries.size() >= end;
+        }
+    }
+
+    /** @param isWanted false for entries that are in the bucket for other queues */
+    MergedQueue(OffsetQueue own, OffsetQueue bucket, Predicate<MessageExt> isWanted) {
+        this.own = new Part(own);
+        this.bucket = new Part(bucket);
+        this.isWanted = isWanted;
+    }
+
+    /** Whether a held pull would wait at the bucket. */
+    boolean expectsBucket() {
+        return likely() == bucket;
+    }
+
+    private Part likely() {
+        Part known = likely;
+        return known != null ? known : own.exists ? own : bucket;
+    }
+
+    private Part otherThan(Part part) {
+        return part == own ? bucket : own;
+    }
+
+    @Override
+    public CompletionStage<Long> end() {
+        return own.end().thenCombine(bucket.end(), Long::sum);
+    }
+
+    @Override
+    public CompletionStage<Found> locate(long position) {
+        return own.queue
+                .locate(position)
+                .thenCombine(
+                        bucket.queue.locate(position),
+                        (inOwn, inBucket) -> new Found(
+                                inOwn.offset() + inBucket.offset(),
+                                inOwn.end() + inBucket.end(),
+                                Math.max(inOwn.from(), inBucket.from())));
+    }
+
+    /** A held pull waits only for the part that had the last wanted message. */
+    @Override
+    public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+        Split known = splits.find(offset);
+        CompletionStage<Split> split = known == null ? search(offset) : CompletableFuture.completedStage(known);
+        return split.thenCompose(from -> from.offset() < offset
+                ? CompletableFuture.completedStage(shortenedTo(from.offset()))
+                : new Read(offset, from, max).start(holdMillis));
+    }
+
+    /** Returns the end of the queue for an offset behind it. */
+    private CompletionStage<Split> search(long offset) {
+        return own.end()
+                .thenCombine(bucket.end(), Split::new)
+                .thenCompose(end -> end.offset() <= offset
+                        ? CompletableFuture.completedStage(end)
+                        : bisect(offset, Math.max(0, offset - end.bucket()), Math.min(offset, end.own())));
+    }
+
+    /** At least {@code low} and at most {@code high} of the entries before the offset are in the own queue. */
+    private CompletionStage<Split> bisect(long offset, long low, long high) {
+        if (low == high) {
+            return CompletableFuture.completedStage(new Split(low, offset - low));
+        }
+        long middle = low + (high - low) / 2;
+        return own.placeOf(middle)
+                .thenCombine(bucket.placeOf(offset - middle - 1), (inOwn, inBucket) -> inOwn < inBucket)
+                .thenCompose(isBefore -> isBefore ? bisect(offset, middle + 1, high) : bisect(offset, low, middle));
+    }
+
+    /** The broker has lost messages, or one of the parts was deleted. */
+    private PullResponse shortenedTo(long end) {
+        splits.clear();
+        return new PullResponse(Outcome.OFFSET_MOVED, List.of(), end, 0, end);
+    }
+
+    /** One pull from the merged queue. */
+    private final class Read {
+        private final long requested;
+        private final Split from;
+        private final int max;
+
+        /** @param from behind the requested offset if the entries in between have expired */
+        Read(long requested, Split from, int max) {
+            this.requested = requested;
+            this.from = from;
+            this.max = max;
+        }
+
+        CompletionStage<PullResponse> start(long holdMillis) {
+            Part first = likely();
+            return read(first).thenCompose(this::complete).thenCompose(pulled -> {
+                if (holdMillis == 0 || pulled.outcome() != Outcome.NOTHING_NEW) {
+                    return CompletableFuture.completedStage(pulled);
+                }
+                return first.pull(offsetIn(first), max, holdMillis).thenCompose(this::complete);
+            });
+        }
+
+        private long offsetIn(Part part) {
+            return part == own ? from.own() : from.bucket();
+        }
+
+        private CompletionStage<Page> read(Part part) {
+            return part.read(offsetIn(part), max);
+        }
+
+        private CompletionStage<PullResponse> complete(Page earlier) {
+            return read(otherThan(earlier.part)).thenCompose(later -> {
+                boolean isOtherWayRound = earlier.entries.isEmpty() && !later.entries.isEmpty();
+                return isOtherWayRound
+                        ? read(earlier.part).thenCompose(again -> combine(later, again))
+                        : combine(earlier, later);
+            });
+        }
+
+        private CompletionStage<PullResponse> combine(Page earlier, Page later) {
+            Page inOwn = earlier.part == own ? earlier : later;
+            Page inBucket = earlier.part == own ? later : earlier;
+            long lost = Math.max(0, from.own() - inOwn.end) + Math.max(0, from.bucket() - inBucket.end);
+            if (lost > 0) {
+                return CompletableFuture.completedStage(shortenedTo(Math.max(0, requested - lost)));
+            }
+            Split kept = new Split(inOwn.first, inBucket.first);
+            if (!kept.equals(from)) {
+                return new Read(requested, kept, max).start(0);
+            }
+            long last = Math.min(earlier.lastPlace(), later.isAtEnd() ? Long.MAX_VALUE : later.lastPlace());
+            return CompletableFuture.completedStage(
+                    response(merge(inOwn, inBucket, last), inOwn.min + inBucket.min, inOwn.end + inBucket.end));
+        }
+
+        /** The entries up to a place in the log. */
+        private List<MessageExt> merge(Page inOwn, Page inBucket, long last) {
+            List<MessageExt> merged = new ArrayList<>();
+            BitSet isOwn = new BitSet();
+            int ofOwn = 0;
+            int ofBucket = 0;
+            while (merged.size() < max && Math.min(inOwn.placeOf(ofOwn), inBucket.placeOf(ofBucket)) <= last) {
+                boolean isNextOwn = inOwn.placeOf(ofOwn) < inBucket.placeOf(ofBucket);
+                MessageExt next = isNextOwn ? inOwn.entries.get(ofOwn++) : inBucket.entries.get(ofBucket++);
+                if (isWanted.test(next)) {
+                    likely = isNextOwn ? own : bucket;
+                }
+                isOwn.set(merged.size(), isNextOwn);
+                merged.add(next);
+            }
+            splits.add(from, isOwn, merged.size());
+            return merged;
+        }
+
+        private PullResponse response(List<MessageExt> entries, long min, long end) {
+            long next = from.offset() + entries.size();
+            Outcome outcome;
+            if (!entries.isEmpty()) {
+                outcome = Outcome.FOUND;
+            } else if (next > requested) {
+                outcome = Outcome.OFFSET_MOVED;
+            } else {
+                outcome = next < end ? Outcome.NOTHING_MATCHED : Outcome.NOTHING_NEW;
+            }
+            return new PullResponse(outcome, entries, next, min, end);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides for each light queue of a message whether its entry goes to the queue itself or to its bucket. Readers merge
+ * the two, so each gateway decides alone, and may decide otherwise for the next message. Thread-safe.
+ */
+public final class QueuePlacement {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueuePlacement.class);
+    private static final int MOST_BUSY = 20_000;
+
+    private final Supplier<LightQueueRoom> room;
+    private final Consumer<QueueName> onUse;
+    private final BucketUse buckets;
+    private final Function<QueueAddress, CompletionStage<Boolean>> exists;
+    private final LongSupplier nanoClock;
+    private final Meters.Counter entries;
+    private final BusyQueues busy = new BusyQueues();
+
+    /** Queues that were busy, and that their broker has or may create. */
+    private final Set<QueueAddress> ownQueues = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param onUse learns of each queue or bucket that a broker may now create
+     * @param exists asks a broker for a queue without creating it
+     */
+    public QueuePlacement(
+            Supplier<LightQueueRoom> room,
+            Consumer<QueueName> onUse,
+            BucketUse buckets,
+            Function<QueueAddress, CompletionStage<Boolean>> exists,
+            LongSupplier nanoClock,
+            Meters meters) {
+        this.room = room;
+        this.onUse = onUse;
+        this.buckets = buckets;
+        this.exists = exists;
+        this.nanoClock = nanoClock;
+        this.entries = meters.counter("mqtt_store_bucket_entries");
+    }
+
+    /** Whether messages with light queues must wait until all gateways read buckets. That happens once in a cluster. */
+    public boolean mustWait() {
+        return room.get() != LightQueueRoom.AMPLE && !buckets.mayWrite() && buckets.begin();
+    }
+
+    /** Replaces light queues by their buckets in the properties of a message, unless an earlier attempt has. */
+    public void place(Broker broker, Map<String, String> properties) {
+        String named = properties.get(MessageProperties.DISPATCH_LIST);
+        if (named == null || properties.containsKey(MessageProperties.IN_BUCKETS)) {
+            return;
+        }
+        List<String> queues = List.of(named.split(",", -1));
+        LightQueueRoom now = buckets.mayWrite() ? room.get() : LightQueueRoom.AMPLE;
+        for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
+            onUse.accept(new QueueName(indexed));
+        }
+    }
+
+    /** Returns the queues and buckets that the properties name afterwards. */
+    private List<String> useBuckets(
+            Broker broker, List<String> queues, LightQueueRoom now, Map<String, String> properties) {
+        Set<String> usedBuckets = queues.stream()
+                .filter(queue -> !LmqNames.isOfNode(queue) && !keepsOwn(QueueAddress.ofLightQueue(broker, queue), now))
+                .map(LmqNames::bucketOf)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        if (usedBuckets.isEmpty()) {
+            return queues;
+        }
+        List<String> indexed = new ArrayList<>(usedBuckets);
+        List<String> inBuckets = new ArrayList<>();
+        for (String queue : queues) {
+            // Also a busy queue whose bucket gets the message anyway: its readers must not find it twice.
+            (usedBuckets.contains(LmqNames.bucketOf(queue)) ? inBuckets : indexed).add(queue);
+        }
+        properties.put(MessageProperties.DISPATCH_LIST, String.join(",", indexed));
+        properties.put(MessageProperties.IN_BUCKETS, String.join(",", inBuckets));
+        entries.add(inBuckets.size());
+        return indexed;
+    }
+
+    private boolean keepsOwn(QueueAddress queue, LightQueueRoom now) {
+        if (!ownQueues.contains(queue) && busy.count(queue.topic(), nanoClock.getAsLong())) {
+            if (now == LightQueueRoom.NONE) {
+                keepIfItExists(queue);
+            } else {
+                keep(queue);
+            }
+        }
+        return ownQueues.contains(queue);
+    }
+
+    private void keepIfItExists(QueueAddress queue) {
+        exists.apply(queue).whenComplete((isThere, fault) -> {
+            if (fault != null) {
+                LOG.debug("queue={} stays in its bucket for now: {}", queue, fault.toString());
+            } else if (isThere) {
+                keep(queue);
+            }
+        });
+    }
+
+    private void keep(QueueAddress queue) {
+        if (ownQueues.size() >= MOST_BUSY) {
+            ownQueues.clear(); // those that are still busy return
+        }
+        ownQueues.add(queue);
+    }
+}

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which subscribed queues a {@link MissedMessageSweep} checks at which brokers. Without a reason to think that a
+ * notice was lost, these are at most {@value #SAMPLE}, so that idle devices cost nothing. Guarded by this.
+ */
+final class SweepPlan {
+
+    static final int SAMPLE = 100;
+
+    /** A notice that another gateway has forgotten was from at most this long before the subscription. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Collection<SubscribedQueue> queues;
+
+    /** Notices are dropped if they name a broker that this gateway does not know yet. */
+    private final Set<Broker> seen = new HashSet<>();
+
+    /** Brokers at which all queues must be checked. */
+    private final Set<Broker> suspect = new HashSet<>();
+
+    /** The end of each log when the present round of samples began. */
+    private final Map<Broker, Long> sampledUpTo = new HashMap<>();
+
+    private Iterator<SubscribedQueue> unsampled = Collections.emptyIterator();
+    private List<Broker> sampledBrokers = List.of();
+    private @Nullable Long newSinceNanos;
+
+    /** @param isSample nothing suggests that the queue has messages without a notice */
+    record Check(SubscribedQueue queue, Broker broker, boolean isSample) {}
+
+    /** @param queues a view that follows the subscriptions */
+    SweepPlan(Collection<SubscribedQueue> queues) {
+        this.queues = queues;
+    }
+
+    /** The brokers that are known before the first subscription. */
+    synchronized void startWith(Collection<Broker> brokers) {
+        seen.addAll(brokers);
+    }
+
+    synchronized void checkAllAt(Collection<Broker> brokers) {
+        suspect.addAll(brokers);
+    }
+
+    synchronized void checkNewSubscriptions(long nowNanos) {
+        if (newSinceNanos == null) {
+            newSinceNanos = nowNanos - RECENT_NANOS;
+        }
+    }
+
+    /** All queues at the suspect brokers. Those that cannot be asked yet stay suspect. */
+    synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
+        suspect.retainAll(brokers);
+        List<Check> checks = new ArrayList<>();
+        for (Broker broker : brokers) {
+            if (broker.isKnown() && suspect.remove(broker)) {
+                queues.forEach(queue -> checks.add(new Check(queue, broker, false)));
+            }
+        }
+        return checks;
+    }
+
+    /** The checks of one interval. */
+    synchronized List<Check> takeRegular(Collection<Broker> brokers, long nowNanos) {
+        brokers.stream().filter(seen::add).forEach(suspect::add);
+        List<Check> checks = takeUrgent(brokers);
+        List<Broker> known = brokers.stream().filter(Broker::isKnown).toList();
+        for (SubscribedQueue queue : queues) {
+            boolean isNew = newSinceNanos != null && queue.checks.hasSubscriberSince(newSinceNanos);
+            if (queue.checks.take(nowNanos) || isNew) {
+                known.forEach(broker -> checks.add(new Check(queue, broker, false)));
+            }
+        }
+        newSinceNanos = null;
+        checks.addAll(takeSample(known));
+        return checks;
+    }
+
+    private List<Check> takeSample(List<Broker> brokers) {
+        if (!unsampled.hasNext()) {
+            sampledBrokers = brokers.stream().filter(this::hasGrown).toList();
+            unsampled = sampledBrokers.isEmpty() ? Collections.emptyIterator() : queues.iterator();
+        }
+        List<Check> checks = new ArrayList<>();
+        while (checks.size() < SAMPLE && unsampled.hasNext()) {
+            SubscribedQueue queue = unsampled.next();
+            for (Broker broker : sampledBrokers) {
+                SharedQueueReader reader = queue.readers().get(broker);
+                if (reader != null && reader.takeHadArrival()) {
+                    sampledUpTo.remove(broker); // the next round checks the queue, also if nothing more is stored
+                } else if (reader != null || !LmqNames.isOfClient(queue.name().value())) {
+                    // Most clients never get a direct message, and a broker with RocksDB remembers each question.
+                    checks.add(new Check(queue, broker, true));
+                }
+            }
+        }
+        return checks;
+    }
+
+    private boolean hasGrown(Broker broker) {
+        long end = broker.mark();
+        Long before = sampledUpTo.put(broker, end);
+        return before == null || before != end;
+    }
+
+    synchronized void failed(Check check, long nowNanos) {
+        if (check.isSample) {
+            sampledUpTo.remove(check.broker);
+        } else {
+            check.queue.checks.add(1, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues;
+import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
+import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Two gateways beside a broker with so little room for light queues that they use buckets from the first message on. */
+final class BucketsTest {
+
+    /** More than a queue needs to be busy. */
+    private static final int MANY = 80;
+
+    private static TestGateways gateways;
+    private static Gateway a;
+    private static Gateway b;
+
+    private final String parent = "t" + UUID.randomUUID().toString().replace("-", "");
+    private final String first = parent + "/0";
+    private final String neighbour = IntStream.iterate(1, number -> number + 1)
+            .mapToObj(number -> parent + "/" + number)
+            .filter(topic -> bucketOf(topic).equals(bucketOf(first)))
+            .findFirst()
+            .orElseThrow();
+
+    @BeforeAll
+    static void start() {
+        gateways = new TestGateways(settings -> settings.maxFileLightQueues(LightQueueRoom.SHARED_QUEUES + 2_000));
+        a = gateways.start("gateway-a");
+        b = gateways.start("gateway-b");
+    }
+
+    @AfterAll
+    static void stop() {
+        gateways.close();
+    }
+
+    @Test
+    void neighboursInABucketGetOnlyTheirOwnMessagesAlsoWhenTheyReturn() throws Exception {
+        try (Subscriber one = b.subscribe(first);
+                Subscriber other = b.subscribe(neighbour)) {
+            StartPoint before = done(b.server.queues().startPoint(new TopicFilter(first)));
+            done(publish(a, first, "1"));
+            done(Stages.all(List.of(publish(a, neighbour, "2"), publish(a, first, "3"), publish(a, neighbour, "4"))));
+
+            awaitPayloads(one, List.of("1", "3"));
+            awaitPayloads(other, List.of("2", "4"));
+            try (Subscriber returned = Subscriber.resuming(new TopicFilter(first), before, a.server)) {
+                awaitPayloads(returned, List.of("1", "3"));
+            }
+            assertThat(b.meters.count("mqtt_bucket_entries_skipped")).isPositive();
+            StoredQueues inspector = a.server.inspector();
+            assertThat(done(inspector.waiting(queueOf(first), before)).messages())
+                    .isEqualTo(2);
+            assertThat(done(inspector.latest(queueOf(neighbour), 10)))
+                    .extracting(entry -> entry.message().payload().utf8())
+                    .containsExactly("4", "2");
+        }
+    }
+
+    @Test
+    void aFilterKeepsItsOrderWhileOneGatewayFindsItBusyAndTheOtherDoesNot() throws Exception {
+        try (Subscriber live = b.subscribe(first)) {
+            StartPoint before = done(b.server.queues().startPoint(new TopicFilter(first)));
+            long inBuckets = a.meters.count("mqtt_store_bucket_entries");
+            List<String> sent =
+                    IntStream.range(0, MANY).mapToObj(Integer::toString).toList();
+            for (int i = 0; i < MANY; i++) {
+                done(publish(i % 5 == 4 ? b : a, first, sent.get(i)));
+            }
+
+            awaitPayloads(live, sent);
+            try (Subscriber returned = Subscriber.resuming(new TopicFilter(first), before, a.server)) {
+                awaitPayloads(returned, sent);
+            }
+            assertThat(a.meters.count("mqtt_store_bucket_entries") - inBuckets).isBetween(1L, MANY / 2L);
+        }
+    }
+
+    @Test
+    void aServiceMayNameTheLightQueueOrLeaveItToTheGateways() throws Exception {
+        DefaultMQProducer service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
+        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
+        service.setSendMsgTimeout(30_000);
+        service.start();
+        try (Subscriber device = b.subscribe(first)) {
+            done(publish(a, first, "of a device"));
+            service.send(ofService("named", queueOf(first).value()));
+            service.send(ofService("not named", ""));
+
+            awaitPayloads(device, List.of("of a device", "named", "not named"));
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+        }
+    }
+
+    private MessageExt ofService(String body, String queues) {
+        MessageExt message = new MessageExt();
+        message.setTopic(parent);
+        message.setBody(body.getBytes(StandardCharsets.UTF_8));
+        message.putUserProperty(MessageProperties.TOPIC, first);
+        if (!queues.isEmpty()) {
+            message.putUserProperty(MessageProperties.DISPATCH_LIST, queues);
+        }
+        return message;
+    }
+
+    private static CompletionStage<Void> publish(Gateway by, String topic, String payload) {
+        Message message = new Message(
+                new TopicName(topic), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, false, new ClientId("device"));
+        return by.server.store().append(message);
+    }
+
+    private static void awaitPayloads(Subscriber subscriber, List<String> expected) {
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(subscriber.stored())
+                        .filteredOn(StoredMessage::isDeliverable)
+                        .extracting(each -> each.message().payload().utf8())
+                        .containsExactlyElementsOf(expected));
+    }
+
+    private static QueueName queueOf(String topic) {
+        return LmqNames.of(new TopicFilter(topic));
+    }
+
+    private static String bucketOf(String topic) {
+        return LmqNames.bucketOf(queueOf(topic).value());
+    }
+
+    private static <T> T done(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(20, SECONDS);
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+
+/** For tests that need no buckets. */
+public final class Buckets {
+
+    private Buckets() {}
+
+    /** Its clock stands still, so it stays sure. */
+    public static BucketUse unused() {
+        BucketUse use =
+                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), () -> true, new DelayedTasks(), () -> 0);
+        use.poll();
+        return use;
+    }
+
+    public static QueuePlacement inOwnQueues() {
+        return new QueuePlacement(
+                () -> LightQueueRoom.AMPLE,
+                queue -> {},
+                unused(),
+                queue -> CompletableFuture.completedStage(false),
+                () -> 0,
+                new CountingMeters());
+    }
+
+    public static LightQueue ownQueue(BrokerCalls calls, Broker broker, QueueName name) {
+        return new LightQueue(calls, unused(), broker, name, (queue, offset, response) -> {});
+    }
+}

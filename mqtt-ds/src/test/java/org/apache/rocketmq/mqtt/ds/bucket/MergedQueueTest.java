@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class MergedQueueTest {
+
+    private static final long MESSAGE_BYTES = 100;
+
+    /** The messages of both parts, in the order of the log. */
+    private final List<MessageExt> log = new ArrayList<>();
+
+    private final Part own = new Part();
+    private final Part bucket = new Part();
+    private Runnable beforeEachAnswer = () -> {};
+    private long keptFrom;
+    private int mostPerPull = 32;
+
+    /** Answers as a broker does. */
+    private final class Part implements OffsetQueue {
+        final List<MessageExt> entries = new ArrayList<>();
+        int pulls;
+        int heldPulls;
+
+        void store() {
+            MessageExt message = new MessageExt();
+            message.setCommitLogOffset(log.size() * MESSAGE_BYTES);
+            log.add(message);
+            entries.add(message);
+        }
+
+        private int countBefore(long position) {
+            return (int) entries.stream()
+                    .filter(each -> each.getCommitLogOffset() < position)
+                    .count();
+        }
+
+        @Override
+        public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
+            pulls++;
+            heldPulls += holdMillis > 0 ? 1 : 0;
+            beforeEachAnswer.run();
+            int min = countBefore(keptFrom);
+            int end = entries.size();
+            if (offset < min || offset > end) {
+                return CompletableFuture.completedStage(
+                        new PullResponse(Outcome.OFFSET_MOVED, List.of(), offset < min ? min : end, min, end));
+            }
+            int next = (int) Math.min(end, offset + Math.min(max, mostPerPull));
+            List<MessageExt> found = List.copyOf(entries.subList((int) offset, next));
+            return CompletableFuture.completedStage(
+                    new PullResponse(found.isEmpty() ? Outcome.NOTHING_NEW : Outcome.FOUND, found, next, min, end));
+        }
+
+        @Override
+        public CompletionStage<Found> locate(long position) {
+            beforeEachAnswer.run();
+            return CompletableFuture.completedStage(new Found(countBefore(position), entries.size()));
+        }
+
+        @Override
+        public CompletionStage<Long> end() {
+            beforeEachAnswer.run();
+            return CompletableFuture.completedStage((long) entries.size());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.05, 0.5, 0.95, 1})
+    void numbersTheEntriesInTheOrderOfTheLogWhileMoreAreStored(double shareOfOwn) {
+        Random random = new Random(1);
+        mostPerPull = 5;
+        beforeEachAnswer = () -> {
+            while (log.size() < 1_000 && random.nextInt(3) == 0) {
+                (random.nextDouble() < shareOfOwn ? own : bucket).store();
+            }
+        };
+        MergedQueue queue = merged();
+        List<MessageExt> read = new ArrayList<>();
+        while (read.size() < 1_000) {
+            PullResponse pulled = pull(queue, read.size(), 1 + random.nextInt(8), random.nextInt(2));
+            read.addAll(pulled.messages());
+            assertThat(pulled.next()).isEqualTo(read.size());
+            assertThat(pulled.outcome()).isIn(Outcome.FOUND, Outcome.NOTHING_NEW);
+            if (!read.isEmpty()) { // a subscriber that catches up
+                int earlier = random.nextInt(read.size());
+                assertThat(pull(queue, earlier, 3, 0).messages()).startsWith(log.get(earlier));
+            }
+        }
+        assertThat(read).isEqualTo(log);
+    }
+
+    @Test
+    void findsAnyOffsetWithoutHavingReadBefore() {
+        store("obbooobbbbobo");
+        for (int offset = 0; offset < log.size(); offset++) {
+            Found found = merged().locate(offset * MESSAGE_BYTES)
+                    .toCompletableFuture()
+                    .join();
+            assertThat(found.offset()).isEqualTo(offset);
+            assertThat(readAll(merged(), offset)).isEqualTo(log.subList(offset, log.size()));
+        }
+    }
+
+    @Test
+    void skipsEntriesThatHaveExpired() {
+        store("obbooobbbbobo");
+        keptFrom = 5 * MESSAGE_BYTES;
+        for (int offset = 0; offset < log.size(); offset++) {
+            PullResponse pulled = pull(merged(), offset, 1, 0);
+            int first = Math.max(5, offset);
+            assertThat(pulled.messages()).containsExactly(log.get(first));
+            assertThat(pulled.next()).isEqualTo(first + 1);
+        }
+        keptFrom = Long.MAX_VALUE;
+        PullResponse none = pull(merged(), 2, 1, 0);
+        assertThat(none.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
+        assertThat(none.next()).isEqualTo(log.size());
+    }
+
+    @Test
+    void doesNotCreateTheOwnQueueByAPull() {
+        store("bb");
+        MergedQueue queue = merged();
+        assertThat(readAll(queue, 0)).hasSize(2);
+        assertThat(pull(queue, 2, 1, 5_000).outcome()).isEqualTo(Outcome.NOTHING_NEW);
+        assertThat(own.pulls).isZero();
+        assertThat(bucket.heldPulls).isOne();
+    }
+
+    @Test
+    void waitsAtThePartWithTheLastWantedMessage() {
+        store("bob");
+        MergedQueue queue = new MergedQueue(own, bucket, entry -> entry.getCommitLogOffset() < 2 * MESSAGE_BYTES);
+        assertThat(readAll(queue, 0)).hasSize(3);
+        assertThat(queue.expectsBucket()).isFalse();
+        assertThat(pull(queue, 3, 1, 5_000).outcome()).isEqualTo(Outcome.NOTHING_NEW);
+        assertThat(own.heldPulls).isOne();
+        assertThat(bucket.heldPulls).isZero();
+    }
+
+    @Test
+    void reportsThatOffsetsHaveChangedWhenTheOwnQueueWasDeleted() {
+        store("oobb");
+        MergedQueue queue = merged();
+        assertThat(readAll(queue, 0)).hasSize(4);
+        own.entries.clear();
+        store("bbb");
+        PullResponse pulled = pull(queue, 4, 10, 0);
+        assertThat(pulled.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
+        assertThat(pulled.next()).isLessThan(4);
+        assertThat(readAll(queue, 2)).isEqualTo(log.subList(4, 7));
+    }
+
+    private MergedQueue merged() {
+        return new MergedQueue(own, bucket, entry -> true);
+    }
+
+    /** @param parts {@code o} for a message in the own queue, {@code b} for one in the bucket */
+    private void store(String parts) {
+        parts.chars().forEach(part -> (part == 'o' ? own : bucket).store());
+    }
+
+    private static List<MessageExt> readAll(MergedQueue queue, long from) {
+        List<MessageExt> read = new ArrayList<>();
+        List<MessageExt> page;
+        do {
+            page = pull(queue, from + read.size(), 32, 0).messages();
+        } while (read.addAll(page));
+        return read;
+    }
+
+    private static PullResponse pull(MergedQueue queue, long offset, int max, long holdMillis) {
+        return queue.pull(offset, max, holdMillis).toCompletableFuture().join();
+    }
+}

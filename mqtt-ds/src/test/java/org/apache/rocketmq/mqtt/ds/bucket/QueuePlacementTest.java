@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.bucket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.junit.jupiter.api.Test;
+
+final class QueuePlacementTest {
+
+    private static final String QUIET = "%LMQ%dev%1%cmd%";
+    private static final String BUSY = "%LMQ%dev%+%state%";
+
+    private final Broker broker = Brokers.named("broker-a");
+    private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
+    private final DelayedTasks delayed = new DelayedTasks();
+    private final Set<String> existing = new HashSet<>();
+    private final Set<String> used = new HashSet<>();
+    private LightQueueRoom room = LightQueueRoom.SCARCE;
+    private boolean allRead = true;
+    private long nanos;
+    private final BucketUse sender = gateway();
+    private final QueuePlacement placement = new QueuePlacement(
+            () -> room,
+            queue -> used.add(queue.value()),
+            sender,
+            queue -> CompletableFuture.completedStage(existing.contains(queue.topic())),
+            () -> nanos,
+            new CountingMeters());
+
+    @Test
+    void usesOwnQueuesWhileThereIsRoomOrAGatewayCannotReadBuckets() {
+        room = LightQueueRoom.AMPLE;
+        assertThat(placement.mustWait()).isFalse();
+        room = LightQueueRoom.NONE;
+        allRead = false;
+        assertThat(placement.mustWait()).isFalse();
+        assertThat(indexed(QUIET)).isEqualTo(QUIET);
+        assertThat(gateway().isUnused()).isTrue();
+    }
+
+    @Test
+    void waitsUntilNoReaderCanStillThinkThatBucketsAreUnused() {
+        BucketUse reader = gateway();
+        assertThat(placement.mustWait()).isTrue();
+        assertThat(indexed(QUIET)).isEqualTo(QUIET);
+        assertThat(reader.isUnused()).isTrue();
+
+        nanos += TimeUnit.MILLISECONDS.toNanos(BucketUse.TRUSTED_MILLIS);
+        assertThat(reader.isUnused()).as("although it has heard nothing").isFalse();
+        assertThat(gateway().mayWrite()).isFalse();
+        delayed.run();
+
+        assertThat(placement.mustWait()).isFalse();
+        assertThat(indexed(QUIET)).isEqualTo(LmqNames.bucketOf(QUIET));
+        assertThat(gateway().mayWrite()).as("a gateway that starts later").isTrue();
+    }
+
+    @Test
+    void givesOnlyBusyQueuesTheirOwn() {
+        begin();
+        for (int i = 1; i < BusyQueues.MESSAGES; i++) {
+            assertThat(indexed(BUSY)).isEqualTo(LmqNames.bucketOf(BUSY));
+        }
+        assertThat(placed(BUSY + "," + QUIET))
+                .isEqualTo(Map.of(
+                        MessageProperties.DISPATCH_LIST,
+                        LmqNames.bucketOf(QUIET) + "," + BUSY,
+                        MessageProperties.IN_BUCKETS,
+                        QUIET));
+        for (int i = 0; i < 3 * BusyQueues.MESSAGES; i++) {
+            nanos += TimeUnit.SECONDS.toNanos(10);
+            assertThat(indexed(QUIET)).isEqualTo(LmqNames.bucketOf(QUIET));
+        }
+        assertThat(used).containsExactlyInAnyOrder(BUSY, LmqNames.bucketOf(BUSY), LmqNames.bucketOf(QUIET));
+    }
+
+    @Test
+    void withoutRoomABusyQueueKeepsOnlyAnOwnOneThatExists() {
+        begin();
+        room = LightQueueRoom.NONE;
+        existing.add(BUSY);
+        for (int i = 0; i < BusyQueues.MESSAGES; i++) {
+            assertThat(indexed(BUSY + "," + QUIET)).contains(LmqNames.bucketOf(QUIET));
+        }
+        assertThat(indexed(BUSY + "," + QUIET)).isEqualTo(LmqNames.bucketOf(QUIET) + "," + BUSY);
+    }
+
+    @Test
+    void neverPutsAMessageInBothAQueueAndItsBucket() {
+        begin();
+        String neighbour = IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> "%LMQ%dev%" + number + "%cmd%")
+                .filter(name -> LmqNames.bucketOf(name).equals(LmqNames.bucketOf(BUSY)))
+                .findFirst()
+                .orElseThrow();
+        IntStream.range(0, BusyQueues.MESSAGES).forEach(number -> indexed(BUSY));
+        assertThat(placed(BUSY + "," + neighbour))
+                .isEqualTo(Map.of(
+                        MessageProperties.DISPATCH_LIST,
+                        LmqNames.bucketOf(BUSY),
+                        MessageProperties.IN_BUCKETS,
+                        BUSY + "," + neighbour));
+    }
+
+    @Test
+    void leavesTheQueueOfAGatewayAndARepeatedMessageAsTheyAre() {
+        begin();
+        String node = LmqNames.ofNodeQueue("a").value();
+        assertThat(indexed(node)).isEqualTo(node);
+        Map<String, String> first = placed(QUIET);
+        Map<String, String> again = new HashMap<>(first);
+        placement.place(broker, again);
+        assertThat(again).isEqualTo(first);
+    }
+
+    @Test
+    void theBucketOfAQueueNeverChanges() {
+        assertThat(LmqNames.bucketOf(QUIET)).isEqualTo("%LMQ%~s%964");
+        assertThat(LmqNames.bucketOf("%LMQ%%p2p%device%")).isEqualTo("%LMQ%~s%e21");
+    }
+
+    private void begin() {
+        assertThat(placement.mustWait()).isTrue();
+        delayed.run();
+    }
+
+    private BucketUse gateway() {
+        BucketUse use = new BucketUse(metadata, () -> allRead, delayed, () -> nanos);
+        use.poll();
+        return use;
+    }
+
+    private String indexed(String queues) {
+        return placed(queues).getOrDefault(MessageProperties.DISPATCH_LIST, "");
+    }
+
+    private Map<String, String> placed(String queues) {
+        Map<String, String> properties = new HashMap<>(Map.of(MessageProperties.DISPATCH_LIST, queues));
+        placement.place(broker, properties);
+        return properties;
+    }
+}
