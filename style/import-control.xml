@@ -102,6 +102,7 @@
     <disallow pkg="org.apache.rocketmq.mqtt"/>
     <allow pkg="org.apache.rocketmq"/>
     <allow pkg="org.rocksdb"/>
+    <allow class="com.sun.management.UnixOperatingSystemMXBean"/>
   </subpackage>
 
   <!-- The one composition root. -->

@@ -67,6 +67,15 @@ launch_main() {
     launch_part gateway "$INSTALL/lib/*:$HOME_DIR/ext/*" "${MQTT_JAVA_OPTS:--Xms256m -Xmx1g}" Gateway "$1"
 }
 
+# Release d44a9946 reads light queues only from files, so they stay there, or move back, while the way back to it is open.
+light_queues_in_rocksdb() {
+    release=${MQTT_COMPATIBLE_WITH:-$(sed -n 's/^[[:space:]]*compatibleWith[[:space:]]*[=:]//p' "$CONF"/*.conf 2>/dev/null)}
+    case $release in
+        *d44a9946*) printf false ;;
+        *) printf true ;;
+    esac
+}
+
 # Starts the embedded RocketMQ unless it runs. STARTED is then its process id; the caller has to wait for it, and to stop it when the gateway fails or ends.
 start_embedded() {
     port=${MQTT_EMBEDDED_NAMESRV_PORT:-9876}
@@ -79,6 +88,7 @@ start_embedded() {
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \
             org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMqMain \
             --data "$DATA/rocketmq" \
+            --set "combineCQUseRocksdbForLmq=$(light_queues_in_rocksdb)" \
             --namesrv-port "$port" \
             --broker-port "${MQTT_EMBEDDED_BROKER_PORT:-10911}" \
             --ready-file "$(ready_file embedded)"

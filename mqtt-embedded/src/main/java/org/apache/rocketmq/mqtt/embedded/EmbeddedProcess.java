@@ -49,6 +49,7 @@ public final class EmbeddedProcess implements AutoCloseable {
         this.brokerPort = FreePorts.last(1 + PORTS_BELOW_BROKER);
         arguments.addAll(List.of("--data", folder.resolve("data").toString()));
         arguments.addAll(List.of("--broker-port", Integer.toString(brokerPort)));
+        arguments.addAll(List.of("--set", Settings.IN_ROCKSDB + "=" + SharedRocketMq.inRocksDb()));
         properties.forEach(property -> arguments.addAll(List.of("--set", property)));
     }
 
@@ -62,6 +63,12 @@ public final class EmbeddedProcess implements AutoCloseable {
 
     public void set(String property) {
         arguments.addAll(List.of("--set", property));
+    }
+
+    /** Keeps light queues in RocksDB, as {@code start --embedded} does. Otherwise they are in RocketMQ's files. */
+    public EmbeddedProcess withRocksDb() {
+        set(Settings.IN_ROCKSDB + "=true");
+        return this;
     }
 
     /** Adds an option of the JVM, for example {@code -Dname=value}. */
@@ -113,6 +120,11 @@ public final class EmbeddedProcess implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while RocketMQ started", e);
         }
+    }
+
+    /** Waits for the end of the process. */
+    int exitCode() {
+        return Objects.requireNonNull(process).onExit().join().exitValue();
     }
 
     private Path ready() {

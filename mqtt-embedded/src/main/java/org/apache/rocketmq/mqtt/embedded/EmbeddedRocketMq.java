@@ -4,10 +4,16 @@ package org.apache.rocketmq.mqtt.embedded;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.broker.BrokerController;
 import org.apache.rocketmq.common.BrokerConfig;
@@ -17,6 +23,7 @@ import org.apache.rocketmq.remoting.common.TlsMode;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.body.BrokerMemberGroup;
+import org.apache.rocketmq.store.config.StorePathConfigHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +47,8 @@ public final class EmbeddedRocketMq implements AutoCloseable {
     }
 
     /**
-     * Returns when the name server knows the broker, so that clients can send.
+     * Returns when all stored messages are in their light queues and the name server knows the broker, so that clients
+     * can send. After a failure, threads of RocketMQ may keep running.
      *
      * @throws EmbeddedStartException if a port is in use, the data folder is not usable, or a property is wrong
      */
@@ -55,6 +63,7 @@ public final class EmbeddedRocketMq implements AutoCloseable {
         } catch (IOException e) {
             throw new EmbeddedStartException("data folder " + settings.dataFolder + " cannot be made: " + e, e);
         }
+        requireUnused(settings);
         CompletableFuture<Void> library = RocksFiles.loadLibrary(settings.dataFolder);
         NamesrvController nameServer = settings.joinsNameServer ? null : startNameServer(settings);
         try {
@@ -67,10 +76,8 @@ public final class EmbeddedRocketMq implements AutoCloseable {
             both.awaitRegistration();
             return both;
         } catch (Exception e) {
-            if (nameServer != null) {
-                nameServer.shutdown();
-            }
-            throw e;
+            EmbeddedStartException failure = failed("broker", e);
+            throw nameServer == null ? failure : stopped(nameServer::shutdown, failure);
         }
     }
 
@@ -121,14 +128,11 @@ public final class EmbeddedRocketMq implements AutoCloseable {
         NamesrvController controller =
                 new NamesrvController(settings.nameServer, settings.nameServerServer, settings.nameServerClient);
         try {
-            if (!controller.initialize()) {
-                throw new EmbeddedStartException("the name server does not initialize: see its log");
-            }
+            initialize("name server", controller::initialize);
             controller.start();
             return controller;
         } catch (Exception e) {
-            controller.shutdown();
-            throw failed("name server", e);
+            throw stopped(controller::shutdown, failed("name server", e));
         }
     }
 
@@ -139,16 +143,60 @@ public final class EmbeddedRocketMq implements AutoCloseable {
                 nameServer == null
                         ? List.of()
                         : List.of(nameServer.getRemotingClient()::shutdown, nameServer.getRemotingServer()::shutdown));
+        String what = "broker with data folder " + settings.dataFolder;
         try {
             library.join();
-            if (!RocksFiles.keepLog(settings.dataFolder, controller::initialize)) {
-                throw new EmbeddedStartException("the broker does not initialize: see its log");
-            }
+        } catch (CompletionException e) {
+            throw EmbeddedStartException.of(
+                    "RocksDB cannot be loaded (expected: Linux with glibc or macOS, on x86-64 or ARM64, and a data"
+                            + " folder that allows programs)",
+                    e);
+        }
+        try {
+            initialize(what, () -> RocksFiles.keepLog(settings.dataFolder, controller::initialize));
+        } catch (Exception e) {
+            throw failed(what, e); // a shutdown would replace the topics and offsets that it has not read by empty ones
+        }
+        try {
             controller.start();
             return controller;
         } catch (Exception e) {
-            controller.shutdown();
-            throw failed("broker with data folder " + settings.dataFolder, e);
+            throw stopped(controller::shutdown, failed(what, e));
+        }
+    }
+
+    private static void initialize(String what, Callable<Boolean> step) throws Exception {
+        LoggedFaults faults = new LoggedFaults();
+        if (!RocketMqLog.collecting(faults, step)) {
+            throw new EmbeddedStartException("the " + what + " does not start: " + faults.describe());
+        }
+    }
+
+    /** RocketMQ's shutdown may fail after half a start, which must not hide the cause. */
+    private static EmbeddedStartException stopped(Runnable shutdown, EmbeddedStartException failure) {
+        try {
+            shutdown.run();
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    /** RocketMQ takes its lock only after its recovery has changed the data. */
+    private static void requireUnused(Settings settings) {
+        Path lock = Path.of(StorePathConfigHelper.getLockFile(settings.store.getStorePathRootDir()));
+        if (!Files.exists(lock)) {
+            return;
+        }
+        String inUse = "data folder " + settings.dataFolder + " is in use by another broker";
+        try (FileChannel file = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+            if (file.tryLock() == null) {
+                throw new EmbeddedStartException(inUse);
+            }
+        } catch (OverlappingFileLockException e) {
+            throw new EmbeddedStartException(inUse, e);
+        } catch (IOException e) {
+            throw EmbeddedStartException.of("data folder " + settings.dataFolder + " cannot be used", e);
         }
     }
 
@@ -188,9 +236,7 @@ public final class EmbeddedRocketMq implements AutoCloseable {
     }
 
     private static EmbeddedStartException failed(String what, Exception cause) {
-        return cause instanceof EmbeddedStartException known
-                ? known
-                : new EmbeddedStartException("the " + what + " does not start: " + cause.getMessage(), cause);
+        return EmbeddedStartException.of("the " + what + " does not start", cause);
     }
 
     private static String address(int port) {

@@ -107,6 +107,9 @@ public final class EmbeddedRocketMqMain {
         } catch (IOException e) {
             System.err.println("ready file: " + e);
             System.exit(1);
+        } catch (RuntimeException | Error e) { // threads of RocketMQ would keep the process running
+            System.err.println("cannot start: " + EmbeddedStartException.describe(e));
+            System.exit(1);
         }
     }
 

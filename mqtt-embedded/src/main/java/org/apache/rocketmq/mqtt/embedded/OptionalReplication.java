@@ -23,7 +23,9 @@ public final class OptionalReplication extends DefaultHAService {
         }
     }
 
+    /** There is no store yet if the broker failed before its start. */
     private boolean replicates() {
-        return defaultMessageStore.getMessageStoreConfig().getHaListenPort() != 0;
+        return defaultMessageStore != null
+                && defaultMessageStore.getMessageStoreConfig().getHaListenPort() != 0;
     }
 }

@@ -3,22 +3,59 @@ package org.apache.rocketmq.mqtt.embedded;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.broker.BrokerController;
 import org.apache.rocketmq.broker.processor.PopReviveService;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.embedded.queue.LightQueueStart;
+import org.apache.rocketmq.store.DefaultMessageStore;
 
 /**
- * A RocketMQ broker that stops faster. Nine of its threads check their stop flag only every one to three seconds, and
- * RocketMQ stops them one after another. This class stops them at the same time, after the broker has left the name
- * server. The ordinary shutdown then stops them again, which has no effect.
+ * A RocketMQ broker that completes its light queues before it listens, and stops faster. Nine of its threads check their
+ * stop flag only every one to three seconds, and RocketMQ stops them one after another. This class stops them at the
+ * same time, after the broker has left the name server. The ordinary shutdown then stops them again, which has no effect.
  */
 final class QuickBroker extends BrokerController {
 
+    private static final long FORGET_PULLS_SECONDS = 5;
+
     private final List<Runnable> alsoStop;
+    private final boolean lightQueuesInRocksDb;
 
     /** @param alsoStop stopped at the same time */
     QuickBroker(Settings settings, List<Runnable> alsoStop) {
         super(settings.broker, settings.brokerServer, settings.brokerClient, settings.store, settings.auth);
         this.alsoStop = alsoStop;
+        this.lightQueuesInRocksDb = settings.lightQueuesInRocksDb;
+    }
+
+    @Override
+    public boolean recoverAndInitService() {
+        if (!(getMessageStore() instanceof DefaultMessageStore store)) {
+            throw new EmbeddedStartException("messageStorePlugIn: not supported");
+        }
+        LightQueueStart start = new LightQueueStart(store);
+        try {
+            return lightQueuesInRocksDb
+                    ? start.inRocksDb(super::recoverAndInitService)
+                    : start.inFiles(super::recoverAndInitService);
+        } catch (Exception e) {
+            throw EmbeddedStartException.of("the light queues cannot be loaded", e);
+        }
+    }
+
+    @Override
+    public void start() throws Exception {
+        super.start();
+        Future<?> unused = getScheduledExecutorService()
+                .scheduleWithFixedDelay(
+                        this::forgetPulls, FORGET_PULLS_SECONDS, FORGET_PULLS_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** For its metrics, RocketMQ would keep the offset of the last pull from each light queue on the heap for ever. */
+    private void forgetPulls() {
+        getConsumerOffsetManager().getPullOffsetTable().keySet().removeIf(MixAll::isLmq);
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.embedded;
 
+import java.util.concurrent.Callable;
 import org.apache.rocketmq.logging.org.slf4j.ILoggerFactory;
 import org.apache.rocketmq.logging.org.slf4j.IMarkerFactory;
 import org.apache.rocketmq.logging.org.slf4j.Marker;
@@ -16,13 +17,25 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Forwards log messages from RocketMQ's own copy of SLF4J to the SLF4J on the class path. Only the distribution
- * registers this service, so that each module decides about the logs of its tests.
+ * Forwards log messages from RocketMQ's own copy of SLF4J to the SLF4J on the class path. The module does not
+ * register this service itself, so that each module decides about the logs of its tests.
  */
 public final class RocketMqLog implements SLF4JServiceProvider {
 
+    private static final ThreadLocal<LoggedFaults> FAULTS = new ThreadLocal<>();
+
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final MDCAdapter context = new NOPMDCAdapter();
+
+    /** Runs a step, and collects the faults that RocketMQ logs meanwhile on this thread. */
+    static boolean collecting(LoggedFaults faults, Callable<Boolean> step) throws Exception {
+        FAULTS.set(faults);
+        try {
+            return step.call();
+        } finally {
+            FAULTS.remove();
+        }
+    }
 
     @Override
     public ILoggerFactory getLoggerFactory() {
@@ -93,9 +106,14 @@ public final class RocketMqLog implements SLF4JServiceProvider {
                 String message,
                 Object @Nullable [] arguments,
                 @Nullable Throwable throwable) {
+            String text = MessageFormatter.basicArrayFormat(message, arguments);
             target.atLevel(org.slf4j.event.Level.valueOf(level.name()))
                     .setCause(throwable)
-                    .log(MessageFormatter.basicArrayFormat(message, arguments));
+                    .log(text);
+            LoggedFaults faults = level.toInt() >= Level.WARN.toInt() ? FAULTS.get() : null;
+            if (faults != null) {
+                faults.add(text, throwable);
+            }
         }
     }
 }

@@ -18,13 +18,22 @@ final class Settings {
 
     static final String LOOPBACK = "127.0.0.1";
 
+    /** The property that keeps light queues in RocksDB. Unlike in RocketMQ, it needs no other, and is on by default. */
+    static final String IN_ROCKSDB = "combineCQUseRocksdbForLmq";
+
+    /** How long the broker remembers the filter of a pull. It does so for each queue, by default for ten minutes. */
+    private static final long PULL_FILTER_MILLIS = 5_000;
+
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("enablePropertyFilter", "true"),
             // light queues
             Map.entry("enableLmq", "true"),
             Map.entry("enableMultiDispatch", "true"),
             Map.entry("maxLmqConsumeQueueNum", "2000000"),
-            // small files: a light queue has a file of its own, 20 bytes per message
+            Map.entry(IN_ROCKSDB, "true"),
+            // After a crash, index all that the queues lack, not only the last ten files of the commit log.
+            Map.entry("commitLogRecoverMaxNum", "1000000"),
+            // small files: a queue needs 20 bytes per message
             Map.entry("mappedFileSizeConsumeQueue", "20000"),
             Map.entry("mappedFileSizeCommitLog", "67108864"),
             // the index of keys, in small files: the gateway finds messages of interrupted sends with it
@@ -65,6 +74,7 @@ final class Settings {
 
     final Path dataFolder;
     final boolean joinsNameServer;
+    final boolean lightQueuesInRocksDb;
     final BrokerConfig broker = new QuickBrokerConfig();
     final MessageStoreConfig store = new MessageStoreConfig();
     final NettyServerConfig brokerServer = new NettyServerConfig();
@@ -79,9 +89,23 @@ final class Settings {
         joinsNameServer = options.properties().containsKey("namesrvAddr");
         DEFAULTS.forEach(this::set);
         options.properties().forEach(this::set);
+        lightQueuesInRocksDb = store.isCombineCQUseRocksdbForLmq()
+                && !store.isEnableRocksDBStore()
+                && !store.isEnableDLegerCommitLog();
+        lightQueues(options);
         nameServer(options);
         broker(options);
         store(options, dataFolder.resolve("store"));
+    }
+
+    private void lightQueues(EmbeddedOptions options) {
+        store.setCombineCQUseRocksdbForLmq(false); // until the store exists: see LightQueueStart
+        if (lightQueuesInRocksDb) {
+            store.setRocksdbCQDoubleWriteEnable(false);
+            if (!options.properties().containsKey("subscriptionExpiredTimeout")) {
+                broker.setSubscriptionExpiredTimeout(PULL_FILTER_MILLIS);
+            }
+        }
     }
 
     private void nameServer(EmbeddedOptions options) {

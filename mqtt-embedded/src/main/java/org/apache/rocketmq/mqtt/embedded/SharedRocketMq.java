@@ -20,6 +20,14 @@ public final class SharedRocketMq {
         return Holder.SHARED;
     }
 
+    /**
+     * Brokers of tests keep light queues in RocketMQ's files, as most clusters do. With {@code -Dembedded.rocksdb=true}
+     * they use RocksDB, like the embedded broker of users.
+     */
+    static String inRocksDb() {
+        return System.getProperty("embedded.rocksdb", "false");
+    }
+
     private static final class Holder {
         static final EmbeddedRocketMq SHARED = start();
 
@@ -31,7 +39,7 @@ public final class SharedRocketMq {
                 throw new UncheckedIOException(e);
             }
             Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder.toFile()), "shared-rocketmq-end"));
-            return EmbeddedRocketMq.start(EmbeddedOptions.in(folder));
+            return EmbeddedRocketMq.start(EmbeddedOptions.in(folder).withProperty(Settings.IN_ROCKSDB, inRocksDb()));
         }
     }
 

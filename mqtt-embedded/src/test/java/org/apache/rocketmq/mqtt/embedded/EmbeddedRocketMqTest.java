@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
@@ -36,22 +37,30 @@ final class EmbeddedRocketMqTest {
     }
 
     @Test
-    void keepsMessagesOverARestartOnTheSamePorts() throws Exception {
+    void keepsMessagesAndOffsetsWhenItsLightQueuesMoveFromFilesToRocksDb() throws Exception {
         EmbeddedOptions options = EmbeddedOptions.in(folder).withBrokerName("kept");
-        EmbeddedRocketMq first = EmbeddedRocketMq.start(options);
+        EmbeddedRocketMq first = EmbeddedRocketMq.start(options.withProperty(Settings.IN_ROCKSDB, "false"));
         EmbeddedOptions samePorts = options.withPorts(first.nameServerPort(), first.brokerPort());
         try (LightQueueClient client = new LightQueueClient(first, "Kept")) {
             client.send("before", "%LMQ%Kept%a");
             client.readFirst("%LMQ%Kept%a");
+            client.commit("%LMQ%Kept%a", 1);
+            assertThatThrownBy(() -> EmbeddedRocketMq.start(options)).hasMessageEndingWith("in use by another broker");
         } finally {
             first.close();
         }
+        Path files = folder.resolve("store/consumequeue/%LMQ%Kept%a");
+        assertThat(files).exists();
 
         EmbeddedRocketMq second = EmbeddedRocketMq.start(samePorts);
         try (LightQueueClient client = new LightQueueClient(second, "Kept")) {
             assertThat(second.namesrvAddr()).isEqualTo(first.namesrvAddr());
             assertThat(second.brokerAddr()).isEqualTo(first.brokerAddr());
             assertThat(client.readFirst("%LMQ%Kept%a").getBody()).isEqualTo("before".getBytes(UTF_8));
+            assertThat(client.committed("%LMQ%Kept%a")).isEqualTo(1);
+            client.send("after", "%LMQ%Kept%a");
+            assertThat(client.read("%LMQ%Kept%a", 1).getBody()).isEqualTo("after".getBytes(UTF_8));
+            assertThat(files).doesNotExist();
         } finally {
             second.close();
         }
@@ -93,6 +102,17 @@ final class EmbeddedRocketMqTest {
         @Override
         public LocalTransactionState checkLocalTransaction(MessageExt message) {
             return LocalTransactionState.COMMIT_MESSAGE;
+        }
+    }
+
+    /** RocketMQ only logs such a cause. */
+    @Test
+    void processEndsAndNamesTheFileThatItCannotOpen() throws Exception {
+        Path checkpoint = Files.createDirectories(folder.resolve("data/store/checkpoint"));
+        try (EmbeddedProcess process = new EmbeddedProcess(folder).withRocksDb()) {
+            assertThatThrownBy(process::start)
+                    .hasMessageMatching("(?s).*cannot start: [^\n]*" + checkpoint.getFileName() + " \\(.*");
+            assertThat(process.exitCode()).isEqualTo(1);
         }
     }
 

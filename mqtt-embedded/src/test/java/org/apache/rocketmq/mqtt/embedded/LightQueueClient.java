@@ -43,12 +43,26 @@ final class LightQueueClient implements AutoCloseable {
 
     /** The first message of a light queue, waited for at the broker. */
     MessageExt readFirst(String lightQueue) throws Exception {
+        return read(lightQueue, 0);
+    }
+
+    MessageExt read(String lightQueue, long offset) throws Exception {
         consumer.getDefaultMQPullConsumerImpl()
                 .getRebalanceImpl()
                 .getmQClientFactory()
                 .updateTopicRouteInfoFromNameServer(parentTopic);
-        PullResult result = consumer.pullBlockIfNotFound(new MessageQueue(lightQueue, brokerName, 0), "*", 0, 1);
+        PullResult result = consumer.pullBlockIfNotFound(new MessageQueue(lightQueue, brokerName, 0), "*", offset, 1);
         return result.getMsgFoundList().get(0);
+    }
+
+    /** Stores the offset of the consumer group at the broker, after a read. */
+    void commit(String lightQueue, long offset) throws Exception {
+        consumer.getDefaultMQPullConsumerImpl()
+                .updateConsumeOffsetToBroker(new MessageQueue(lightQueue, brokerName, 0), offset, false);
+    }
+
+    long committed(String lightQueue) throws Exception {
+        return consumer.fetchConsumeOffset(new MessageQueue(lightQueue, brokerName, 0), true);
     }
 
     @Override

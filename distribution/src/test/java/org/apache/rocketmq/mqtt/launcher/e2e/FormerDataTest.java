@@ -57,7 +57,7 @@ final class FormerDataTest {
     /** Checks what the data of all builds has, and then the rest. */
     private void open(String resource, Path home, Checks rest) throws Exception {
         FormerFolder.unpack(resource, home);
-        try (EmbeddedProcess rocketMq = new EmbeddedProcess(home.resolve("rocketmq"))) {
+        try (EmbeddedProcess rocketMq = new EmbeddedProcess(home.resolve("rocketmq")).withRocksDb()) {
             rocketMq.start();
             Map<String, String> environment = Map.of(
                     "MQTT_NAMESRV_ADDR", rocketMq.namesrvAddr(),

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.embedded.queue;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.rocketmq.store.DispatchRequest;
+import org.apache.rocketmq.store.queue.ConsumeQueueInterface;
+import org.apache.rocketmq.store.queue.ConsumeQueueStoreInterface;
+
+/** Copies light queues between RocketMQ's files and the index, with their offsets. A copy can be repeated. */
+final class QueueFiles {
+
+    /** RocketMQ fills a file with entries of this size up to the first offset of its queue. */
+    private static final int BLANK = Integer.MAX_VALUE;
+
+    private static final int ENTRIES_PER_PAGE = 1_000;
+
+    private QueueFiles() {}
+
+    /** Moves the light queues out of RocketMQ's folder of queues. Opens one file at a time, so any number works. */
+    static void moveToIndex(Path allQueues, LightQueueIndex index) throws IOException {
+        List<Path> moved = new ArrayList<>();
+        for (Path topic : list(allQueues)) {
+            String queue = topic.getFileName().toString();
+            if (LogIndexer.isLightQueue(queue, 0)) {
+                for (Path file : list(topic.resolve("0"))) {
+                    read(file, queue, index);
+                }
+                moved.add(topic);
+            }
+        }
+        index.save(index.checkpoint());
+        for (Path topic : moved) {
+            delete(topic.resolve("0"));
+            if (list(topic).isEmpty()) {
+                Files.delete(topic);
+            }
+        }
+    }
+
+    /** The name of a file is the number of its first byte in the queue. Zeros follow its last entry. */
+    private static void read(Path file, String queue, LightQueueIndex index) throws IOException {
+        String name = file.getFileName().toString();
+        if (!name.matches("\\d{20}")) {
+            return;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+        for (long offset = Long.parseLong(name) / Entry.BYTES; bytes.remaining() >= Entry.BYTES; offset++) {
+            Entry entry = Entry.read(offset, bytes);
+            if (entry.size() <= 0 || entry.position() < 0) {
+                return;
+            }
+            if (entry.size() != BLANK) {
+                index.add(queue, entry);
+            }
+        }
+    }
+
+    /** Replaces a queue in RocketMQ's files by that of the index. */
+    static void write(String queue, Range range, LightQueueIndex index, ConsumeQueueStoreInterface files) {
+        files.deleteTopic(queue);
+        if (!range.exists()) {
+            return;
+        }
+        ConsumeQueueInterface target = files.findOrCreateConsumeQueue(queue, 0);
+        List<Entry> page = index.entries(queue, range.start(), range.end(), ENTRIES_PER_PAGE);
+        if (page.isEmpty()) { // a file keeps the end of a queue only with an entry; this one has expired
+            write(new Entry(range.end() - 1, 0, 1, 0), target);
+        }
+        while (!page.isEmpty()) {
+            page.forEach(entry -> write(entry, target));
+            page = index.entries(queue, page.get(page.size() - 1).offset() + 1, range.end(), ENTRIES_PER_PAGE);
+        }
+    }
+
+    private static void write(Entry entry, ConsumeQueueInterface target) {
+        String queue = target.getTopic();
+        target.putMessagePositionInfoWrapper(
+                new DispatchRequest(queue, 0, entry.offset(), entry.position(), entry.size(), entry.tagsCode()));
+        if (target.getMaxPhysicOffset() != entry.position() + entry.size()) {
+            throw new IllegalStateException("the file of light queue " + queue + " cannot be written");
+        }
+    }
+
+    /** In the order of their names; empty if there is no such folder. */
+    private static List<Path> list(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.sorted().toList();
+        }
+    }
+
+    static void delete(Path folder) throws IOException {
+        if (!Files.exists(folder)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

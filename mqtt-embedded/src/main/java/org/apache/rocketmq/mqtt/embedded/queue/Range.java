@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.embedded.queue;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The entries of a light queue have the offsets from {@code start} to before {@code end}.
+ *
+ * @param end 0 if the queue does not exist
+ * @param firstPosition of the first entry in the commit log; {@link #NO_ENTRY} if there is none
+ * @param lastPosition messages up to this position were added already. A deleted queue keeps it
+ */
+record Range(long start, long end, long firstPosition, long lastPosition) {
+
+    static final long NO_ENTRY = Long.MAX_VALUE;
+    static final Range NONE = new Range(0, 0, NO_ENTRY, -1);
+
+    static Range read(byte[] value) {
+        ByteBuffer bytes = ByteBuffer.wrap(value);
+        return value.length == 0 ? NONE : new Range(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong());
+    }
+
+    byte[] bytes() {
+        return ByteBuffer.allocate(4 * Long.BYTES)
+                .putLong(start)
+                .putLong(end)
+                .putLong(firstPosition)
+                .putLong(lastPosition)
+                .array();
+    }
+
+    boolean exists() {
+        return end > 0;
+    }
+
+    Range with(Entry entry) {
+        boolean isFirst = entry.position() < firstPosition;
+        return new Range(
+                isFirst ? entry.offset() : start,
+                Math.max(end, entry.offset() + 1),
+                isFirst ? entry.position() : firstPosition,
+                Math.max(lastPosition, entry.position()));
+    }
+
+    Range startingAt(long offset, long position) {
+        return new Range(offset, end, position, lastPosition);
+    }
+
+    Range endingAt(long offset, long logEnd) {
+        return new Range(start, offset, offset > start ? firstPosition : NO_ENTRY, logEnd - 1);
+    }
+
+    Range deleted() {
+        return new Range(0, 0, NO_ENTRY, lastPosition);
+    }
+}

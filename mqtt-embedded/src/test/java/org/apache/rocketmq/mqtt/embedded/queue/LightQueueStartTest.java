@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.embedded.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.BoundaryType;
+import org.apache.rocketmq.store.queue.ConsumeQueueInterface;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each start is on a copy of the files of a running store, as after {@code kill -9}. */
+final class LightQueueStartTest {
+
+    private static final String A = "%LMQ%a";
+    private static final String B = "%LMQ%b";
+    private static final String C = "%LMQ%c";
+
+    @TempDir
+    static Path folder;
+
+    private static final List<TestStore> STARTED = new ArrayList<>();
+
+    /** Together, since each takes a while. */
+    @AfterAll
+    static void stop() {
+        STARTED.stream()
+                .map(store -> CompletableFuture.runAsync(store::close, task -> new Thread(task).start()))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    private static Path unused() {
+        return folder.resolve("store-" + STARTED.size());
+    }
+
+    private static TestStore started(Path data, boolean inRocksDb) throws Exception {
+        TestStore store = new TestStore(data, inRocksDb);
+        STARTED.add(store);
+        return store;
+    }
+
+    private static String[] numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toArray(String[]::new);
+    }
+
+    private static List<String> numbered(int from, int before) {
+        return IntStream.range(from, before).mapToObj(i -> i + ":" + i).toList();
+    }
+
+    @Test
+    void hasAllMessagesAtTheirOffsetsBeforeTheFirstSendAfterACrash() throws Exception {
+        TestStore before = started(unused(), true);
+        before.send(A + "," + B, numbers(100)); // more files of the commit log than RocketMQ's recovery reads
+        before.sendTo(C, "direct");
+
+        TestStore after = started(before.killed(unused()), true);
+
+        assertThat(after.read(A)).isEqualTo(numbered(0, 100));
+        after.send(B, "100");
+        after.sendTo(C, "next");
+        assertThat(after.read(B)).isEqualTo(numbered(0, 101));
+        assertThat(after.read(C)).containsExactly("0:direct", "1:next");
+        assertThat(after.store.getQueueStore().getLmqNum()).isEqualTo(3);
+        assertThat(after.folder.resolve("consumequeue").toFile().list()).containsExactly("parent");
+    }
+
+    @Test
+    void deletedQueueStaysDeletedAfterACrash() throws Exception {
+        TestStore before = started(unused(), true);
+        before.send(A + "," + B, "old", "older");
+        before.store.getQueueStore().deleteTopic(A);
+        before.store.getQueueStore().deleteTopic(B);
+        before.send(B, "new");
+
+        TestStore after = started(before.killed(unused()), true);
+
+        assertThat(after.store.getConsumeQueue(A, 0)).isNull();
+        assertThat(after.read(B)).containsExactly("0:new");
+    }
+
+    @Test
+    void readingCreatesNoQueue() throws Exception {
+        TestStore store = started(unused(), true);
+
+        store.store.getMessage("group", A, 0, 0, 1, null).release();
+
+        assertThat(store.store.getOffsetInQueueByTime(A, 0, 1)).isZero();
+        assertThat(store.store.getConsumeQueue(A, 0)).isNull();
+        assertThat(store.store.getConsumeQueueTable()).isEmpty();
+        assertThat(store.store.getQueueStore().getLmqNum()).isZero();
+
+        store.send(A, numbers(5));
+        ConsumeQueueInterface queue = store.store.getConsumeQueue(A, 0);
+        assertThat(queue.getOffsetInQueueByTime(0)).isZero();
+        assertThat(queue.getOffsetInQueueByTime(Long.MAX_VALUE)).isEqualTo(5);
+        assertThat(queue.getOffsetInQueueByTime(Long.MAX_VALUE, BoundaryType.UPPER))
+                .isEqualTo(4);
+    }
+
+    /** At its limit of open files, RocketMQ leaves an empty folder, or a file that starts with a later message. */
+    @Test
+    void indexesTheMessagesThatTheFilesLack() throws Exception {
+        TestStore before = started(unused(), false);
+        before.send(A + "," + B + "," + C, numbers(6));
+        Path data = before.killed(unused());
+        Path queues = data.resolve("consumequeue");
+        Files.delete(queues.resolve(A + "/0/00000000000000000000"));
+        Files.delete(queues.resolve(A + "/0/00000000000000000080"));
+        Files.delete(queues.resolve(B + "/0/00000000000000000000"));
+        Files.delete(queues.resolve(C + "/0/00000000000000000080"));
+
+        TestStore after = started(data, true);
+
+        after.send(A + "," + B + "," + C, "6");
+        assertThat(List.of(after.read(A), after.read(B), after.read(C))).containsOnly(numbered(0, 7));
+        assertThat(queues.toFile().list()).containsExactly("parent");
+    }
+
+    @Test
+    void queueOfExpiredMessagesKeepsItsEndOnTheWayToRocksDbAndBack() throws Exception {
+        TestStore first = started(unused(), false);
+        first.send(A, "expires", "expires too");
+        first.send(B, numbers(20));
+        Path expired = first.killed(unused());
+        Files.delete(expired.resolve("commitlog/00000000000000000000"));
+
+        TestStore inRocksDb = started(expired, true);
+        int start = (int) inRocksDb.store.getMinOffsetInQueue(B, 0);
+        assertThat(start).isBetween(1, 19);
+        assertThat(inRocksDb.read(A)).isEmpty();
+        inRocksDb.send(B + "," + C, "20");
+
+        TestStore inFiles = started(inRocksDb.killed(unused()), false);
+        inFiles.send(A + "," + B, "21");
+        assertThat(inFiles.read(A)).containsExactly("2:21");
+        assertThat(inFiles.read(B)).isEqualTo(numbered(start, 22));
+        assertThat(inFiles.read(C)).containsExactly("0:20");
+        assertThat(inFiles.folder.resolve("lightqueues")).doesNotExist();
+    }
+}
