@@ -13,6 +13,11 @@
   <artifactId>mqtt-common</artifactId>
   <description>Values, ports and runtime that every module shares: the JDK, SLF4J and nothing else.</description>
 
+  <properties>
+    <!-- Nearly all other modules wait for this one, so it has both cores. -->
+    <tests.at.once>2</tests.at.once>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.slf4j</groupId>
