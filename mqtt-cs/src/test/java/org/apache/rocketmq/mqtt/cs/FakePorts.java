@@ -8,12 +8,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -85,6 +87,9 @@ public final class FakePorts {
     public final PortControl claimAnswers = new PortControl();
 
     public final PortControl logins = new PortControl();
+    /** The clients whose due wills no gateway has tried to store. */
+    public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
+
     public boolean watchesThrow;
     /** Delays the ends of the logs. */
     public final PortControl ends = new PortControl();
@@ -200,7 +205,12 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedWills implements WillStore {
+    private final class GatedWills implements WillStore, UntriedWills {
+        @Override
+        public boolean takeFirstAttempt(DueWill will) {
+            return untriedWills.remove(will.claim().client());
+        }
+
         @Override
         public void listen(Consumer<DueWill> listener) {
             metadata.listen(listener);

@@ -117,6 +117,10 @@ public final class ByteReader {
         }
     }
 
+    public boolean hasMore() {
+        return bytes.hasRemaining();
+    }
+
     /** @throws IllegalArgumentException if there are unread bytes */
     public void end() {
         if (bytes.hasRemaining()) {

@@ -217,7 +217,8 @@ public final class Codec<T> {
         return new Codec<>(
                 (out, map) -> {
                     out.number(map.size());
-                    new TreeMap<>(map).forEach((key, value) -> {
+                    Map<K, V> sorted = map.size() > 1 ? new TreeMap<>(map) : map;
+                    sorted.forEach((key, value) -> {
                         keys.write(out, key);
                         values.write(out, value);
                     });

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -101,9 +102,10 @@ public final class WillPublisher {
         return discarded.getOrDefault(client, 0L);
     }
 
-    /** Publishes a will that another node may have published. */
+    /** Publishes a will that another node may have published, unless the metadata knows better. */
     void publishDue(DueWill will, EventExecutor loop) {
-        CompletionStage<Void> unused = publish(will, CompletableFuture.completedStage(true), loop);
+        boolean isFirst = due instanceof UntriedWills untried && untried.takeFirstAttempt(will) && nodes.isLeaseSure();
+        CompletionStage<Void> unused = publish(will, CompletableFuture.completedStage(!isFirst), loop);
     }
 
     /** Completes when the will is stored, or can never be, and that is reported. Concurrent calls share one attempt. */

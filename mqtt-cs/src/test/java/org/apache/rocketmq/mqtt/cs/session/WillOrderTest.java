@@ -9,12 +9,19 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client reconnects at once: its will is delivered before its new messages, or not at all. */
 final class WillOrderTest {
@@ -43,6 +50,25 @@ final class WillOrderTest {
 
     private void publishOnline(TestClient device) {
         device.send(frame(0x31, text("status"), utf8("online")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void searchesForTheWillOfADeadNodeOnlyIfAnotherMayHaveStoredIt(boolean isUntried) {
+        watcher.subscribe("status", 0);
+        ClientId device = new ClientId("device");
+        fakes.metadata.claim(
+                device, true, new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false));
+        if (isUntried) {
+            fakes.untriedWills.add(device);
+        }
+        gateway.publishDueWills();
+
+        fakes.metadata.nodeDied();
+        gateway.run();
+
+        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline");
+        assertThat(fakes.lookedFor).hasValue(isUntried ? 0 : 1);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
@@ -22,15 +23,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports the wills that this node must publish. Queries them when the {@link RoutePoller} learns that there are any,
- * and reports each again every 30 seconds until it is published. Safe for any thread; listeners are called one at a
- * time.
+ * and reports each again every 30 seconds until it is published. Reads no further page while many are being published,
+ * so that the wills of a dead node do not delay the clients of this one. Safe for any thread; listeners are called one
+ * at a time.
  */
-final class MetaWillStore implements WillStore {
-
+final class MetaWillStore implements WillStore, UntriedWills {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
-    private static final int PAGE_BYTES = 256 << 10;
+    private static final int PAGE_BYTES = 64 << 10;
     private static final long REPEAT_NANOS = 30_000_000_000L;
+
+    static final int MAX_PUBLISHING = 500;
+
+    /** A will that takes longer may have a topic that cannot be stored, and must not hold the others back. */
+    private static final long SLOW_NANOS = 2_000_000_000L;
 
     private final MetaOperations meta;
     private final String node;
@@ -39,7 +45,15 @@ final class MetaWillStore implements WillStore {
 
     // guarded by this
     private final Map<Claim, Long> reportedAt = new HashMap<>();
+    /** The wills that were just reported and are not published yet, with the time of the report. */
+    private final Map<Claim, Long> publishing = new HashMap<>();
+
+    private final Set<Claim> untried = new HashSet<>();
+    /** The wills of the present round through all pages. */
     private final Set<Claim> found = new HashSet<>();
+    /** The epoch after which the round goes on; 0 between two rounds. */
+    private long afterEpoch;
+
     private boolean querying;
 
     MetaWillStore(MetaOperations meta, String node, LongSupplier incarnation) {
@@ -52,60 +66,83 @@ final class MetaWillStore implements WillStore {
     public void listen(Consumer<DueWill> listener) {
         listeners.add(listener);
         synchronized (this) {
-            reportedAt.clear();
+            long longAgo = System.nanoTime() - REPEAT_NANOS;
+            reportedAt.replaceAll((claim, at) -> longAgo);
         }
         query();
     }
 
-    /** Queries the wills that are due to this node. */
+    /** Queries the next wills that are due to this node, if there is room for them. */
     void query() {
+        long after;
         synchronized (this) {
             if (querying || listeners.isEmpty()) {
                 return;
             }
+            long now = System.nanoTime();
+            publishing.values().removeIf(at -> now - at > SLOW_NANOS);
+            if (publishing.size() >= MAX_PUBLISHING) {
+                return;
+            }
             querying = true;
-            found.clear();
+            after = afterEpoch;
+            if (after == 0) {
+                found.clear();
+            }
         }
-        page(0);
-    }
-
-    private void page(long afterEpoch) {
         CompletionStage<Answer> unused = meta.ask(
-                        new Query.DueWills(node, incarnation.getAsLong(), afterEpoch, PAGE_BYTES, true))
+                        new Query.DueWills(node, incarnation.getAsLong(), after, PAGE_BYTES, true))
                 .whenComplete(this::found);
     }
 
     private void found(@Nullable Answer answer, @Nullable Throwable fault) {
         if (!(answer instanceof Answer.WillPage page)) {
             LOG.debug("no answer about wills, they will be queried again", fault);
-            done(false);
+            synchronized (this) {
+                querying = false;
+            }
             return;
         }
-        page.wills().forEach(this::report);
-        if (page.isLast() || page.wills().isEmpty()) {
-            done(true);
-        } else {
-            page(page.wills().get(page.wills().size() - 1).claim().epoch());
+        Set<Long> untriedEpochs = Set.copyOf(page.untried());
+        boolean hasNew = false;
+        for (DueWill will : page.wills()) {
+            hasNew |= report(will, untriedEpochs.contains(will.claim().epoch()));
+        }
+        boolean isLast = page.isLast() || page.wills().isEmpty();
+        synchronized (this) {
+            querying = false;
+            afterEpoch = isLast
+                    ? 0
+                    : page.wills().get(page.wills().size() - 1).claim().epoch();
+            if (isLast) { // the others were published, or are due to another node now
+                reportedAt.keySet().retainAll(found);
+                untried.retainAll(found);
+            }
+        }
+        if (!isLast || hasNew) { // wills with lower epochs may have become due meanwhile
+            query();
         }
     }
 
-    private synchronized void done(boolean sawAll) {
-        querying = false;
-        if (sawAll) {
-            reportedAt.keySet().retainAll(found); // the others were published, or are due to another node now
-        }
-    }
-
-    /** Reports a will, unless it was reported recently. Also called for wills that a claim has returned. */
+    /** Reports a will that a claim has returned. */
     void report(DueWill will) {
+        boolean unused = report(will, false);
+    }
+
+    /** @return false if the will was reported recently */
+    private boolean report(DueWill will, boolean isUntried) {
         long now = System.nanoTime();
         synchronized (this) {
             found.add(will.claim());
             Long last = reportedAt.get(will.claim());
             if (last != null && now - last < REPEAT_NANOS) {
-                return;
+                return false;
+            }
+            if (last == null && isUntried) {
+                untried.add(will.claim());
             }
             reportedAt.put(will.claim(), now);
+            publishing.put(will.claim(), now);
         }
         for (Consumer<DueWill> listener : listeners) {
             try {
@@ -114,10 +151,24 @@ final class MetaWillStore implements WillStore {
                 LOG.error("will listener failed client={}", will.claim().client(), e);
             }
         }
+        return true;
+    }
+
+    @Override
+    public synchronized boolean takeFirstAttempt(DueWill will) {
+        return untried.remove(will.claim());
     }
 
     @Override
     public CompletionStage<Void> published(DueWill will) {
-        return meta.done(new Command.WillPublished(will.claim())).thenApply(outcome -> null);
+        return meta.done(new Command.WillPublished(will.claim())).thenRun(() -> {
+            if (makesRoom(will)) {
+                query();
+            }
+        });
+    }
+
+    private synchronized boolean makesRoom(DueWill published) {
+        return publishing.remove(published.claim()) != null && publishing.size() == MAX_PUBLISHING - 1;
     }
 }

@@ -151,7 +151,7 @@ public final class Metadata implements AutoCloseable {
     }
 
     /**
-     * Starts the member, joins the cluster and waits until the routes are known. If another process may use the same
+     * Starts the member, loads the routes and joins the cluster. If another process may use the same
      * node name, waits until its lease ends. Call this once.
      *
      * @param patience maximum time for the start of the member, and for each answer of the metadata
@@ -163,9 +163,8 @@ public final class Metadata implements AutoCloseable {
             member.start(patience);
         }
         transport.check();
-        Outcome joined = nodeName.join(patience);
-        routePoller.start();
-        NodeNameClaim.await(routePoller.reached(joined.revision()), patience);
+        routePoller.load(patience);
+        routePoller.start(nodeName.join(patience).revision(), patience);
     }
 
     /** Whether the metadata answered in the last few seconds, and this node has a valid lease. */

@@ -31,7 +31,10 @@ final class NodeLease implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
+    private static final long JOIN_PAUSE_MILLIS = 200;
+
     private final MetaClient client;
+    private final Scheduler scheduler;
     private final String node;
     private final String peerAddress;
     private final Runnable lost;
@@ -66,6 +69,7 @@ final class NodeLease implements AutoCloseable {
             Runnable lost,
             Runnable joinedAgain) {
         this.client = client;
+        this.scheduler = scheduler;
         this.node = node;
         this.peerAddress = peerAddress;
         this.lost = lost;
@@ -166,6 +170,14 @@ final class NodeLease implements AutoCloseable {
     private void joinAgain() {
         incarnation = Math.max(incarnation + 1, System.currentTimeMillis());
         CompletionStage<Outcome> unused = join(NONE).whenComplete((outcome, fault) -> {
+            if (outcome != null && outcome.result() instanceof Result.StillEnding) {
+                scheduler.after(JOIN_PAUSE_MILLIS, () -> {
+                    if (!hasLeft) {
+                        joinAgain();
+                    }
+                });
+                return;
+            }
             if (outcome != null && outcome.result() instanceof Result.Done) {
                 joinedAgain.run();
             } else if (outcome != null && outcome.result() instanceof Result.NameTaken taken) {

@@ -44,6 +44,10 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
             if (outcome.result() instanceof Result.Refused refused) {
                 throw new GatewayException(Category.FATAL, "node not joined: " + refused.why());
             }
+            if (outcome.result() instanceof Result.StillEnding) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                continue;
+            }
             if (!(outcome.result() instanceof Result.NameTaken taken)) {
                 return outcome;
             }

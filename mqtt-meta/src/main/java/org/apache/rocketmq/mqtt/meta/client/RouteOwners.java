@@ -5,20 +5,22 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 
 /**
- * The owners of each route of one kind: the nodes that need a topic filter or a client's direct messages. A key with
- * one owner costs one map entry. One thread writes, any thread may call {@link #others} without waiting.
+ * The owners of each route of one kind: the nodes and stored sessions that need a topic filter or a client's direct
+ * messages. A key of nodes costs one map entry, a key of stored sessions little more than its text. One thread writes,
+ * any thread may call {@link #has} and {@link #others} without waiting.
  */
 final class RouteOwners {
 
+    private final RouteRow.Kind kind;
     private final String self;
+    private final PackedTexts stored;
 
-    /** The lists are immutable. Keys with the same single owner share one list. */
+    /** The nodes of each key. The lists are immutable. Keys with the same single owner share one list. */
     private final Map<String, List<String>> owners = new ConcurrentHashMap<>();
 
     /** The shared list of each single owner. Used by the writing thread only. */
@@ -27,8 +29,21 @@ final class RouteOwners {
     /** The number of rows of other nodes. If it is 0, {@link #others} returns at once. */
     private volatile int otherRows;
 
-    RouteOwners(String self) {
+    RouteOwners(RouteRow.Kind kind, String self) {
+        this(kind, self, new PackedTexts());
+    }
+
+    private RouteOwners(RouteRow.Kind kind, String self, PackedTexts stored) {
+        this.kind = kind;
         this.self = self;
+        this.stored = stored;
+    }
+
+    RouteOwners copy() {
+        RouteOwners copy = new RouteOwners(kind, self, new PackedTexts(stored));
+        copy.owners.putAll(owners);
+        copy.otherRows = otherRows;
+        return copy;
     }
 
     /** The effect of a row. */
@@ -41,6 +56,12 @@ final class RouteOwners {
     }
 
     Change set(RouteRow row) {
+        if (row.owner().equals(RouteRow.STORED)) {
+            if (!stored.set(row.key(), row.isPresent())) {
+                return Change.NONE;
+            }
+            return owners.containsKey(row.key()) ? Change.OWNERS : Change.KEYS;
+        }
         return row.isPresent() ? add(row.key(), row.owner()) : remove(row.key(), row.owner());
     }
 
@@ -58,7 +79,7 @@ final class RouteOwners {
             owners.put(key, List.copyOf(more));
         }
         count(owner, 1);
-        return before == null ? Change.KEYS : Change.OWNERS;
+        return before == null && !stored.contains(key) ? Change.KEYS : Change.OWNERS;
     }
 
     private Change remove(String key, String owner) {
@@ -74,7 +95,7 @@ final class RouteOwners {
             owners.put(key, left.size() == 1 ? singleOwners.computeIfAbsent(left.get(0), List::of) : left);
         }
         count(owner, -1);
-        return left.isEmpty() ? Change.KEYS : Change.OWNERS;
+        return left.isEmpty() && !stored.contains(key) ? Change.KEYS : Change.OWNERS;
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes
@@ -105,14 +126,19 @@ final class RouteOwners {
         }
     }
 
-    Set<String> keys() {
-        return owners.keySet();
+    /** Looks at the nodes twice, because a key can pass between them and a stored session meanwhile. */
+    boolean has(String key) {
+        return owners.containsKey(key) || stored.contains(key) || owners.containsKey(key);
     }
 
-    /** One row for each key and owner. */
-    List<RouteRow> rows(RouteRow.Kind kind) {
-        List<RouteRow> rows = new ArrayList<>();
-        owners.forEach((key, all) -> all.forEach(owner -> rows.add(new RouteRow(kind, key, owner, true))));
-        return rows;
+    void forEachKey(Consumer<String> action) {
+        stored.forEach(action);
+        owners.keySet().stream().filter(key -> !stored.contains(key)).forEach(action);
+    }
+
+    /** Calls {@code action} with the removal of each key and owner. */
+    void forEachRemoval(Consumer<RouteRow> action) {
+        stored.forEach(key -> action.accept(new RouteRow(kind, key, RouteRow.STORED, false)));
+        owners.forEach((key, all) -> all.forEach(owner -> action.accept(new RouteRow(kind, key, owner, false))));
     }
 }

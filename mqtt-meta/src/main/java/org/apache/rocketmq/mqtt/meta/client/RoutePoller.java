@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +38,7 @@ final class RoutePoller implements AutoCloseable {
     private static final long EXPIRY_CHECK_MILLIS = 500;
     private static final long FRESH_MILLIS = 5_000;
 
-    /** The time without progress after which waiting for a revision fails. A million sessions take longer to load. */
+    /** The time without a page of a snapshot after which waiting for a revision fails. */
     private static final long PATIENCE_MILLIS = 10_000;
 
     private final Transport transport;
@@ -58,13 +59,16 @@ final class RoutePoller implements AutoCloseable {
     private long since = -1;
     private long clusterStateSince = -1;
     private RouteRow.@Nullable Cursor cursor;
+    /** Whether many changes wait. They come before the next page of a snapshot, which may take longer than they are kept. */
+    private boolean isBehind;
+    /** Completes with the first snapshot; null after {@link #start}. */
+    private @Nullable CompletableFuture<Void> loadBeforeJoin;
+
     private volatile boolean closed;
     private volatile long freshAt;
     private volatile boolean isFresh;
-    /** When the last page of an incomplete snapshot came. */
-    private volatile long loadedAt;
-
-    private volatile boolean isLoading;
+    /** When the last page of a snapshot was applied. */
+    private volatile long loadedAt = System.nanoTime() - PATIENCE_MILLIS * 1_000_000;
 
     private record Waiter(long revision, long untilNanos, CompletableFuture<Void> there) {}
 
@@ -90,9 +94,42 @@ final class RoutePoller implements AutoCloseable {
         this.expiryCheck = scheduler.every(EXPIRY_CHECK_MILLIS, this::expire);
     }
 
-    /** Starts polling. The first answer comes immediately. */
-    void start() {
-        onThread(() -> ask(0));
+    /**
+     * Loads all routes before this node joins, because the subscriptions at other nodes wait for the routes of each node
+     * that has joined.
+     *
+     * @param patience maximum time without a page
+     */
+    void load(Duration patience) throws InterruptedException {
+        CompletableFuture<Void> loaded = new CompletableFuture<>();
+        onThread(() -> {
+            loadBeforeJoin = loaded;
+            ask(0);
+        });
+        await(loaded, patience);
+    }
+
+    /** Starts polling after {@link #load}, and waits for the revision at which this node has joined. */
+    void start(long revision, Duration patience) throws InterruptedException {
+        onThread(() -> {
+            loadBeforeJoin = null;
+            ask(0);
+        });
+        await(reached(revision).toCompletableFuture(), patience);
+    }
+
+    private void await(CompletableFuture<Void> done, Duration patience) throws InterruptedException {
+        while (true) {
+            long before = loadedAt;
+            try {
+                NodeNameClaim.await(done, patience);
+                return;
+            } catch (GatewayException e) {
+                if (done.isCompletedExceptionally() || loadedAt == before) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Completes when the replica has the routes up to a revision. Fails with category RETRY if that takes too long. */
@@ -122,8 +159,8 @@ final class RoutePoller implements AutoCloseable {
     }
 
     private void ask(int waitMillis) {
-        Query.RouteChanges query =
-                new Query.RouteChanges(nodes.self(), lease.incarnation(), since, ROWS, cursor, clusterStateSince, true);
+        Query.RouteChanges query = new Query.RouteChanges(
+                nodes.self(), lease.incarnation(), since, ROWS, isBehind ? null : cursor, clusterStateSince, true);
         CompletionStage<RouteDelta> answer;
         try {
             answer = transport.poll(query, waitMillis);
@@ -163,17 +200,39 @@ final class RoutePoller implements AutoCloseable {
     }
 
     private void apply(Query.RouteChanges query, RouteDelta delta) {
+        CompletableFuture<Void> loaded = loadBeforeJoin;
+        if (loaded == null) {
+            follow(query, delta);
+            return;
+        }
+        applyRoutes(query, delta);
+        if (cursor == null) {
+            loaded.complete(null);
+        } else {
+            ask(0);
+        }
+    }
+
+    private void applyRoutes(Query.RouteChanges query, RouteDelta delta) {
+        replica.apply(delta, query.cursor() == null);
+        if (query.cursor() == null) {
+            since = delta.revision();
+        }
+        if (delta.isSnapshot()) {
+            cursor = delta.next();
+            loadedAt = System.nanoTime();
+        }
+        isBehind = delta.latest() - since >= ROWS;
+    }
+
+    private void follow(Query.RouteChanges query, RouteDelta delta) {
         ClusterState clusterState = delta.clusterState();
         if (clusterState != null) { // before the routes, which contain the names of nodes
             nodes.changed(clusterState);
             clusterStateSince = clusterState.revision();
         }
-        replica.apply(delta, query.cursor() == null);
-        cursor = delta.next();
-        loadedAt = System.nanoTime();
-        isLoading = cursor != null;
+        applyRoutes(query, delta);
         if (cursor == null) {
-            since = delta.revision();
             freshAt = System.nanoTime();
             isFresh = true;
             release(since);
@@ -182,7 +241,7 @@ final class RoutePoller implements AutoCloseable {
             hasWills.run();
         }
         if (delta.isJoined()) {
-            boolean more = cursor != null || delta.latest() > delta.revision();
+            boolean more = cursor != null || delta.latest() > since;
             ask(more ? 0 : WAIT_MILLIS);
         } else { // the metadata answers a node without a lease immediately, so do not poll without a pause
             lease.notJoined(query.incarnation());
@@ -203,7 +262,7 @@ final class RoutePoller implements AutoCloseable {
 
     private void expire() {
         long now = System.nanoTime();
-        if (isLoading && now - loadedAt < PATIENCE_MILLIS * 1_000_000) {
+        if (now - loadedAt < PATIENCE_MILLIS * 1_000_000) {
             return;
         }
         List<Waiter> late;

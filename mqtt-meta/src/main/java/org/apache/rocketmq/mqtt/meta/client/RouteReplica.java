@@ -2,9 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -19,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's copy of all routes. Reads never wait. The {@link RoutePoller} writes, and listeners are called during a
- * change, one at a time. Each filter or client takes some hundred bytes.
+ * change, one at a time. A filter or client takes about a hundred bytes while it is connected, and otherwise
+ * little more than its text.
  */
 final class RouteReplica {
 
@@ -33,15 +32,23 @@ final class RouteReplica {
 
     // guarded by this
     private final List<RouteListener> listeners = new ArrayList<>();
-    private @Nullable Set<RouteRow> snapshot;
+    private @Nullable Unconfirmed unconfirmed;
 
     /** Whether a snapshot is complete. Before that, other nodes cannot have missed notifications of this node. */
     private boolean isKnown;
 
+    /** The routes from before the snapshot that is being loaded, as far as they have not come again. */
+    private record Unconfirmed(RouteOwners filters, RouteOwners clients) {
+        void remove(RouteRow row) {
+            (row.kind() == RouteRow.Kind.FILTER ? filters : clients)
+                    .set(new RouteRow(row.kind(), row.key(), row.owner(), false));
+        }
+    }
+
     /** @param node name of this node */
     RouteReplica(String node) {
-        filters = new RouteOwners(node);
-        clients = new RouteOwners(node);
+        filters = new RouteOwners(RouteRow.Kind.FILTER, node);
+        clients = new RouteOwners(RouteRow.Kind.PEER, node);
     }
 
     void match(TopicName topic, Consumer<TopicFilter> found) {
@@ -49,7 +56,7 @@ final class RouteReplica {
     }
 
     boolean hasPeer(ClientId client) {
-        return clients.keys().contains(client.value());
+        return clients.has(client.value());
     }
 
     void others(TopicFilter filter, Consumer<String> node) {
@@ -62,36 +69,31 @@ final class RouteReplica {
 
     synchronized void listen(RouteListener listener) {
         listeners.add(listener);
-        for (String filter : filters.keys()) {
-            TopicFilter wanted = new TopicFilter(filter);
-            call(listener, told -> told.added(wanted));
-        }
+        filters.forEachKey(filter -> call(listener, told -> told.added(new TopicFilter(filter))));
     }
 
-    /** Applies changes or a page of a snapshot; {@code isFirst} if it was requested without a cursor. */
+    /**
+     * Applies changes or a page of a snapshot. Changes may come between two pages.
+     *
+     * @param isFirst whether the answer was requested without a cursor
+     */
     synchronized void apply(RouteDelta delta, boolean isFirst) {
-        if (delta.isSnapshot() && (isFirst || snapshot == null)) {
-            snapshot = new HashSet<>();
+        if (delta.isSnapshot() && isFirst) {
+            unconfirmed = new Unconfirmed(filters.copy(), clients.copy());
         }
+        Unconfirmed former = unconfirmed;
         for (RouteRow row : delta.rows()) {
             set(row);
-            if (snapshot != null) {
-                snapshot.add(row);
+            if (former != null) {
+                former.remove(row);
             }
         }
-        Set<RouteRow> whole = snapshot;
-        if (whole != null && delta.next() == null) {
-            snapshot = null;
+        if (former != null && delta.isSnapshot() && delta.next() == null) {
+            unconfirmed = null;
             isKnown = true;
-            removeAllBut(whole, filters.rows(RouteRow.Kind.FILTER));
-            removeAllBut(whole, clients.rows(RouteRow.Kind.PEER));
+            former.filters().forEachRemoval(this::set);
+            former.clients().forEachRemoval(this::set);
         }
-    }
-
-    private void removeAllBut(Set<RouteRow> kept, List<RouteRow> rows) {
-        rows.stream()
-                .filter(row -> !kept.contains(row))
-                .forEach(row -> set(new RouteRow(row.kind(), row.key(), row.owner(), false)));
     }
 
     private void set(RouteRow row) {

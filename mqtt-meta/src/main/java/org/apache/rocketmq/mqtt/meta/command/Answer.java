@@ -41,7 +41,8 @@ public sealed interface Answer {
             @Nullable ClusterState clusterState)
             implements Answer {}
 
-    record WillPage(List<DueWill> wills, boolean isLast) implements Answer {}
+    /** @param untried epochs of the wills that were never due to another node or run */
+    record WillPage(List<DueWill> wills, boolean isLast, List<Long> untried) implements Answer {}
 
     /**
      * Counts of the whole cluster after a log entry.

@@ -89,7 +89,7 @@ public sealed interface Command {
 
     /**
      * A node starts a run. The routes and claims of its earlier run end, and its due wills are due to the new run. If
-     * repeated with the same incarnation, only renews the lease.
+     * repeated with the same incarnation, only renews the lease. Must be repeated after {@link Result.StillEnding}.
      *
      * @param incarnation identifies the run of the node; must be new after a refused {@link RenewNode}
      * @param peerAddress address for connections from other nodes; empty if there are none
@@ -122,7 +122,10 @@ public sealed interface Command {
     /** Has no effect if the node does not hold the duty in this incarnation. */
     record ReleaseDuty(String node, long incarnation, String duty) implements Command {}
 
-    /** Removes the nodes that were not renewed since the deadline. Their wills are due to live or later nodes. */
+    /**
+     * Removes the nodes that were not renewed since the deadline. Their wills are due to live or later nodes. Must be
+     * repeated after {@link Result.StillEnding}.
+     */
     record ExpireNodes(long deadlineMillis) implements Command {}
 
     /** Deletes stored sessions that were disconnected before the given time. Returns {@link Result.Expired}. */

@@ -194,8 +194,9 @@ public final class MetaCodec {
             .add(3, Answer.RouteDelta.class, routeDelta(absent(null)))
             .add(3, Answer.RouteDelta.class, routeDelta(clusterState(NO_FEATURES)))
             .add(3, Answer.RouteDelta.class, routeDelta(clusterState(FEATURES)))
-            .add(4, Answer.WillPage.class, DUE_WILL.list(), FLAG)
-            .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG)
+            .add(4, Answer.WillPage.class, DUE_WILL.list(), FLAG, absent(List.of()))
+            .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG, absent(List.of()))
+            .add(4, Answer.WillPage.class, DUE_WILL_5.list(), FLAG, Codec.ASCENDING)
             .add(5, Answer.StatusCounts.class, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER, NUMBER)
             .add(
                     6,
@@ -290,6 +291,7 @@ public final class MetaCodec {
                 .add(7, Result.Ended.class, dueWill.optional())
                 .add(8, Result.Retained.class, NUMBER)
                 .add(9, Result.NotTaken.class, SMALL.list())
+                .add(10, Result.StillEnding.class)
                 .codec();
     }
 

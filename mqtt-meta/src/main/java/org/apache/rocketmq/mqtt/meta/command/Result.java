@@ -30,6 +30,9 @@ public sealed interface Result {
     /** Nothing changed, because another process with a valid lease has the node name. Its address may be empty. */
     record NameTaken(String peerAddress) implements Result {}
 
+    /** Clients or wills of dead nodes are left for later entries. A node whose earlier run is among them has not joined. */
+    record StillEnding() implements Result {}
+
     /** All changes were made, except {@link SessionChange.Taken} for these packet ids. */
     record NotTaken(List<Integer> packetIds) implements Result {}
 

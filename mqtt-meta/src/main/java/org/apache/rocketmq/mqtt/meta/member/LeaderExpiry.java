@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.member;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,8 @@ final class LeaderExpiry {
     private final String sender = "leader-" + UUID.randomUUID();
     private long sequence;
     private boolean isSending;
+    /** Whether the last entry may have left expired sessions. */
+    private boolean hasMoreSessions;
     /** Whether an extra round is planned for the moment at which a lease ends. */
     private boolean isAwaitingEnd;
 
@@ -75,14 +78,8 @@ final class LeaderExpiry {
         // nodes that could not reach a leader get a full lease to reach this one
         if (millisSince(leasesRestartedAt) < lease || member.leadsForMillis() < lease) {
             if (isAnythingDue) {
-                send(WITHOUT_NODES);
+                send(List.of(WITHOUT_NODES));
             }
-            return;
-        }
-        if (millisSince(sessionsCheckedAt)
-                >= Math.min(SESSION_CHECK_MILLIS, timing.sessionExpiry().toMillis())) {
-            sessionsCheckedAt = System.nanoTime();
-            send(new Command.ExpireSessions(now - timing.sessionExpiry().toMillis(), MAX_SESSIONS));
             return;
         }
         long sinceLastEntry = now - member.stateMillis().orElse(now);
@@ -98,8 +95,14 @@ final class LeaderExpiry {
         }
         // a regular entry also detects a log that stands still, which blocks all lease renewals
         boolean isRegular = !nodes.isEmpty() && millisSince(sentAt) >= lease / 4;
-        if (isAnyDead || isAnythingDue || isRegular) {
-            send(new Command.ExpireNodes(now - lease));
+        Command expireNodes = new Command.ExpireNodes(now - lease);
+        long sessionExpiry = timing.sessionExpiry().toMillis();
+        if (hasMoreSessions || millisSince(sessionsCheckedAt) >= Math.min(SESSION_CHECK_MILLIS, sessionExpiry)) {
+            sessionsCheckedAt = System.nanoTime();
+            // together, because a fleet of sessions takes minutes, in which nodes can die
+            send(List.of(expireNodes, new Command.ExpireSessions(now - sessionExpiry, MAX_SESSIONS)));
+        } else if (isAnyDead || isAnythingDue || isRegular) {
+            send(List.of(expireNodes));
         }
     }
 
@@ -128,28 +131,35 @@ final class LeaderExpiry {
         }
     }
 
-    private void send(Command command) {
+    private void send(List<Command> commands) {
         isSending = true;
+        hasMoreSessions = false;
         sentAt = System.nanoTime();
+        List<Command> all = new ArrayList<>(commands);
         Supplier<Command.RenewNode> own = ownLease;
-        Entry entry = new Entry(0, sender, ++sequence, own == null ? List.of(command) : List.of(own.get(), command));
-        member.submit(MetaCodec.ENTRY.encode(entry))
-                .whenComplete((reply, fault) -> member.onScheduler(0, () -> done(command, reply, fault)));
+        if (own != null) {
+            all.add(0, own.get());
+        }
+        member.submit(MetaCodec.ENTRY.encode(new Entry(0, sender, ++sequence, all)))
+                .whenComplete((reply, fault) -> member.onScheduler(0, () -> done(commands, reply, fault)));
     }
 
-    private void done(Command command, Reply reply, Throwable fault) {
+    private void done(List<Command> commands, Reply reply, Throwable fault) {
         isSending = false;
         if (fault != null || millisSince(sentAt) > timing.nodeLease().toMillis() / 4) {
             leasesRestartedAt = System.nanoTime();
         }
         if (fault != null) {
-            LOG.debug("command failed, will be repeated: {}", command, fault);
-        } else if (reply.results().get(reply.results().size() - 1) instanceof Result.Expired expired
+            LOG.debug("commands failed, will be repeated: {}", commands, fault);
+            return;
+        }
+        if (reply.results().get(reply.results().size() - 1) instanceof Result.Expired expired
                 && expired.sessions() > 0) {
             LOG.info("expired sessions={}", expired.sessions());
-            if (expired.sessions() >= MAX_SESSIONS) {
-                send(command);
-            }
+            hasMoreSessions = expired.sessions() >= MAX_SESSIONS;
+        }
+        if (hasMoreSessions || reply.results().contains(new Result.StillEnding())) {
+            runOnce();
         }
     }
 }

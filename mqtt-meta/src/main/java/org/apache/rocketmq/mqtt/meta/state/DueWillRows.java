@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.SortedMap;
 import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the due wills in a transaction. */
@@ -11,8 +13,11 @@ record DueWillRows(StateTransaction transaction) {
     /** Owns the due wills while no node is live. */
     static final String NO_NODE = "";
 
+    /** The content in {@link Table#DUE_OF} for a will that was never due to another node or run. */
+    static final byte[] UNTRIED = {1};
+
     void add(DueWillRow due) {
-        put(due);
+        put(due, due.mustTell() && transaction.head.uses(Feature.STEPWISE_ENDS) ? UNTRIED : Table.NONE);
         transaction.head.dueWills++;
     }
 
@@ -20,7 +25,7 @@ record DueWillRows(StateTransaction transaction) {
         DueWillRow due = transaction.get(Table.DUE, Keys.of(epoch));
         if (due != null) {
             transaction.delete(Table.DUE, Keys.of(epoch));
-            transaction.delete(Table.DUE_OF, byNodeKey(due));
+            deleteByNode(due);
             transaction.head.dueWills--;
         }
     }
@@ -39,23 +44,36 @@ record DueWillRows(StateTransaction transaction) {
 
     /** Assigns all due wills of a node to other nodes, which must be told. */
     void handOver(String node, LongFunction<String> newNode) {
-        for (byte[] byNodeKey : transaction
-                .rows(Table.DUE_OF, Keys.owner(node), Integer.MAX_VALUE)
-                .keySet()) {
-            long epoch = Keys.number(byNodeKey, byNodeKey.length - Long.BYTES);
+        handOver(node, transaction.rows(Table.DUE_OF, Keys.owner(node), Integer.MAX_VALUE), newNode);
+    }
+
+    /** @param byNode some rows of the node in {@link Table#DUE_OF} */
+    void handOver(String node, SortedMap<byte[], byte[]> byNode, LongFunction<String> newNode) {
+        byNode.forEach((key, content) -> {
+            long epoch = Keys.number(key, key.length - Long.BYTES);
             DueWillRow due = transaction.get(Table.DUE, Keys.of(epoch));
             if (due == null) {
                 throw new IllegalStateException("will of epoch " + epoch + " is due to " + node + " and not there");
             }
-            transaction.delete(Table.DUE_OF, byNodeKey);
-            put(new DueWillRow(newNode.apply(epoch), true, due.will()));
+            deleteByNode(due);
+            put(new DueWillRow(newNode.apply(epoch), true, due.will()), node.equals(NO_NODE) ? content : Table.NONE);
+        });
+    }
+
+    private void put(DueWillRow due, byte[] byNodeContent) {
+        transaction.put(Table.DUE, Keys.of(due.will().claim().epoch()), due);
+        transaction.put(Table.DUE_OF, byNodeKey(due), byNodeContent);
+        if (due.mustTell()) {
+            transaction.affectsPolls = true;
+            transaction.head.willsToTell.merge(due.node(), 1, Integer::sum);
         }
     }
 
-    private void put(DueWillRow due) {
-        transaction.affectsPolls |= due.mustTell();
-        transaction.put(Table.DUE, Keys.of(due.will().claim().epoch()), due);
-        transaction.put(Table.DUE_OF, byNodeKey(due), Table.NONE);
+    private void deleteByNode(DueWillRow due) {
+        transaction.delete(Table.DUE_OF, byNodeKey(due));
+        if (due.mustTell()) {
+            transaction.head.willsToTell.computeIfPresent(due.node(), (node, count) -> count == 1 ? null : count - 1);
+        }
     }
 
     private static byte[] byNodeKey(DueWillRow due) {

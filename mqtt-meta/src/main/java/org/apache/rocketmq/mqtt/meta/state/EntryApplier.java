@@ -36,7 +36,7 @@ final class EntryApplier {
         wills = new DueWillRows(transaction);
         sessions = new SessionRows(transaction, routes, wills);
         senders = new SenderRows(transaction);
-        nodes = new NodeRows(transaction, sessions, wills, senders);
+        nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills);
     }
 

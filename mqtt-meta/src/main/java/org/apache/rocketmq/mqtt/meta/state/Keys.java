@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -42,11 +41,15 @@ final class Keys {
     }
 
     static byte[] join(byte[]... parts) {
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        int length = 0;
         for (byte[] part : parts) {
-            whole.writeBytes(part);
+            length += part.length;
         }
-        return whole.toByteArray();
+        ByteBuffer whole = ByteBuffer.allocate(length);
+        for (byte[] part : parts) {
+            whole.put(part);
+        }
+        return whole.array();
     }
 
     /** The common prefix of all keys of an owner. */
@@ -73,6 +76,10 @@ final class Keys {
         return join(owner(node), new byte[] {(byte) RouteRow.Kind.PEER.tag()});
     }
 
+    static byte[] filtersOf(String node) {
+        return join(owner(node), new byte[] {(byte) RouteRow.Kind.FILTER.tag()});
+    }
+
     static byte[] idle(long disconnectedAt, String client) {
         return join(of(disconnectedAt), of(client));
     }
@@ -93,6 +100,12 @@ final class Keys {
     /** The common prefix of the keys of a node's due wills: those that the node must be told of, or the others. */
     static byte[] dueOf(String node, boolean mustTell) {
         return join(owner(node), new byte[] {(byte) (mustTell ? 1 : 0)});
+    }
+
+    /** The node in a key of {@link Table#DUE_OF}; null if it need not be told. */
+    static @Nullable String nodeToTell(byte[] key) {
+        int mustTellAt = key.length - Long.BYTES - 1;
+        return key[mustTellAt] == 0 ? null : new String(key, 0, mustTellAt - END.length, StandardCharsets.UTF_8);
     }
 
     static boolean startsWith(byte[] key, byte[] prefix) {

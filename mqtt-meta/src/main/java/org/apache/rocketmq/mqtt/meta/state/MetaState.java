@@ -119,9 +119,10 @@ public final class MetaState implements AutoCloseable {
         return whileOpen(() -> Math.min(firstTime(Keys.BY_CLAIM_TIME), firstTime(Keys.BY_EXPIRY)));
     }
 
-    /** Whether {@link #nextDueMillis} has come. Mostly needs no search. */
+    /** Whether {@link #nextDueMillis} has come, or dead nodes have rows left. Mostly needs no search. */
     public boolean isAnythingDue(long nowMillis) {
-        return whileOpen(() -> isDue(Keys.BY_CLAIM_TIME, nowMillis) || isDue(Keys.BY_EXPIRY, nowMillis));
+        return whileOpen(() ->
+                !head.ending.isEmpty() || isDue(Keys.BY_CLAIM_TIME, nowMillis) || isDue(Keys.BY_EXPIRY, nowMillis));
     }
 
     private boolean isDue(byte[] kind, long nowMillis) {

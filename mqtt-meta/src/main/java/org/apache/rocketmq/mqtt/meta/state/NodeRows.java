@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the nodes, their leases and their duties in a transaction. Duties without a holder have no row. */
-record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows wills, SenderRows senders) {
+record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains remains, SenderRows senders) {
 
     /** The maximum number of ended claims for which one entry does what is due. */
     private static final int CLAIMS_PER_ENTRY = 1_000;
@@ -54,17 +54,22 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
                 && !command.gone().equals(before.peerAddress())) {
             return new Result.NameTaken(before.peerAddress());
         }
+        if (before != null && !before.sender().equals(sender)) {
+            senders.close(before.sender());
+        }
+        if (before != null && before.incarnation() != incarnation && remains.needsSteps(node)) {
+            end(node, epoch -> node);
+        }
+        if (transaction.head.ending.containsKey(node)) { // the rows of two runs could not be told apart
+            return new Result.StillEnding();
+        }
         if (before == null) {
             transaction.head.nodes++;
         }
         if (before == null || before.incarnation() != incarnation) {
             endDuties(node);
-            wills.handOver(node, epoch -> node);
-            sessions.endAll(node, epoch -> node);
-            wills.handOver(DueWillRows.NO_NODE, epoch -> node);
-        }
-        if (before != null && !before.sender().equals(sender)) {
-            senders.close(before.sender());
+            remains.end(node, epoch -> node);
+            remains.end(DueWillRows.NO_NODE, epoch -> node);
         }
         if (before == null
                 || before.incarnation() != incarnation
@@ -171,7 +176,8 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         useCommonFeatures(living);
         sessions.onTime(CLAIMS_PER_ENTRY, newNode(living));
         senders.deleteOld();
-        return Result.DONE;
+        remains.step(newNode(living));
+        return transaction.head.ending.isEmpty() ? Result.DONE : new Result.StillEnding();
     }
 
     /** @return the number of deleted sessions */
@@ -185,8 +191,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, DueWillRows 
         transaction.head.nodes--;
         transaction.clusterStateChanged();
         endDuties(node);
-        wills.handOver(node, newNode);
-        sessions.endAll(node, newNode);
+        remains.end(node, newNode);
     }
 
     private static LongFunction<String> newNode(SortedMap<String, NodeRow> living) {

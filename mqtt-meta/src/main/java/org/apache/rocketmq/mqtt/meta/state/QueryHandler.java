@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -131,9 +132,14 @@ record QueryHandler(TableStore store, StateHeader head) {
 
     /** Reads a page of all routes. Routes can change between pages, so the reader must then apply the changes. */
     private Answer snapshot(Query.RouteChanges query, long revision, byte[] from) {
-        List<RouteRow> found = store.rows(Table.ROUTES, from, Table.NONE, query.maxRows()).keySet().stream()
-                .map(Keys::route)
-                .toList();
+        List<RouteRow> found = new ArrayList<>();
+        try (RangeScan scan = store.scan(Table.ROUTES, null)) {
+            RocksIterator rows = scan.rows;
+            for (rows.seek(from); found.size() < query.maxRows() && rows.isValid(); rows.next()) {
+                found.add(Keys.route(rows.key()));
+            }
+            TableStore.check(rows);
+        }
         // if the table ends with this page, the next one is empty
         boolean isLast = found.size() < query.maxRows();
         RouteRow.Cursor next = isLast ? null : new RouteRow.Cursor(revision, found.get(found.size() - 1));
@@ -155,7 +161,7 @@ record QueryHandler(TableStore store, StateHeader head) {
                 next,
                 latest,
                 isJoined,
-                isJoined && hasWills(query.node()),
+                isJoined && head.willsToTell.containsKey(query.node()),
                 clusterState(query));
     }
 
@@ -196,15 +202,11 @@ record QueryHandler(TableStore store, StateHeader head) {
         return row != null && row.incarnation() == incarnation;
     }
 
-    private boolean hasWills(String node) {
-        byte[] prefix = Keys.dueOf(node, true);
-        return head.dueWills > 0 && !store.rows(Table.DUE_OF, prefix, prefix, 1).isEmpty();
-    }
-
     private Answer wills(Query.DueWills query) {
         List<DueWill> found = new ArrayList<>();
+        List<Long> untried = new ArrayList<>();
         if (!isJoined(query.node(), query.incarnation())) {
-            return new Answer.WillPage(found, true);
+            return new Answer.WillPage(found, true, untried);
         }
         byte[] prefix = Keys.dueOf(query.node(), true);
         long bytes = 0;
@@ -217,14 +219,17 @@ record QueryHandler(TableStore store, StateHeader head) {
                     continue; // published after the scan began
                 }
                 if (!found.isEmpty() && bytes >= query.maxBytes()) {
-                    return new Answer.WillPage(found, false);
+                    return new Answer.WillPage(found, false, untried);
                 }
                 DueWill will = row.will();
                 found.add(query.hasProperties() ? will : PlainParts.of(will));
+                if (Arrays.equals(byNodeKeys.value(), DueWillRows.UNTRIED)) {
+                    untried.add(will.claim().epoch());
+                }
                 bytes += will.will().message(will.claim().client()).weight();
             }
             TableStore.check(byNodeKeys);
         }
-        return new Answer.WillPage(found, true);
+        return new Answer.WillPage(found, true, untried);
     }
 }

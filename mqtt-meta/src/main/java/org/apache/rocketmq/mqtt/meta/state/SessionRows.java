@@ -67,8 +67,9 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
                         node,
                         command.will(),
                         stores ? expirySeconds : ClaimRequest.LONGEST));
-        String previous = before == null || node.equals(before.node()) ? null : before.node();
-        long fenced = before != null && before.isLive() ? before.epoch() : 0;
+        ClaimRow held = before != null && isHeld(before) ? before : null;
+        String previous = held == null || node.equals(held.node()) ? null : held.node();
+        long fenced = held == null ? 0 : held.epoch();
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
         return new Result.Claimed(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed);
@@ -169,10 +170,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
      */
     private boolean takesLateChanges(Claim ended) {
         ClaimRow row = latest(ended.client());
-        return row != null
-                && row.epoch() == ended.epoch()
-                && !row.clean()
-                && transaction.head.featuresInUse.contains(Feature.SENT_AHEAD.name());
+        return row != null && row.epoch() == ended.epoch() && !row.clean() && transaction.head.uses(Feature.SENT_AHEAD);
     }
 
     /** Ends a claim and makes its will due to the node at the same time, so that the will is never without an owner. */
@@ -211,18 +209,22 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
 
     /** Ends all claims of a node like after a connection failure. */
     void endAll(String node, LongFunction<String> newNode) {
-        for (RouteRow wanted : routes.of(node)) {
-            if (wanted.kind() == Kind.FILTER) {
-                routes.set(new RouteRow(Kind.FILTER, wanted.key(), node, false));
-                continue;
-            }
-            ClientId client = new ClientId(wanted.key());
-            ClaimRow row = latest(client);
-            if (row == null || !node.equals(row.node())) {
-                throw new IllegalStateException("client " + client + " is routed to " + node + " and owned by " + row);
-            }
-            DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
+        routes.of(node).forEach(route -> endRoute(route, newNode));
+    }
+
+    /** Ends a filter of a dead node, or the claim of one of its clients. */
+    void endRoute(RouteRow route, LongFunction<String> newNode) {
+        String node = route.owner();
+        if (route.kind() == Kind.FILTER) {
+            routes.set(new RouteRow(Kind.FILTER, route.key(), node, false));
+            return;
         }
+        ClientId client = new ClientId(route.key());
+        ClaimRow row = latest(client);
+        if (row == null || !node.equals(row.node())) {
+            throw new IllegalStateException("client " + client + " is routed to " + node + " and owned by " + row);
+        }
+        DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
     }
 
     /** Does what is due for ended claims: publishes delayed wills, and deletes expired sessions. */
@@ -290,7 +292,12 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
 
     private @Nullable ClaimRow live(Claim claim) {
         ClaimRow row = latest(claim.client());
-        return row != null && row.epoch() == claim.epoch() && row.node() != null ? row : null;
+        return row != null && row.epoch() == claim.epoch() && isHeld(row) ? row : null;
+    }
+
+    /** The claims of a dead node are fenced at once, although {@link NodeRemains} may end them later. */
+    private boolean isHeld(ClaimRow row) {
+        return row.isLive() && !transaction.head.ending.containsKey(row.node());
     }
 
     boolean isLive(Claim claim) {

@@ -2,10 +2,13 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.ByteReader;
 import org.apache.rocketmq.mqtt.common.internal.ByteWriter;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 
 /** The applied index, clock and counters of the state, in a single row. Not changed after the commit. */
@@ -16,6 +19,12 @@ final class StateHeader {
 
     /** The features that all live nodes have supported at some time. Stored messages and sessions may need them. */
     Set<String> featuresInUse = Set.of();
+
+    /** The dead nodes that have rows left. Written only if there are any. */
+    final Map<String, EndProgress> ending = new HashMap<>();
+
+    /** The number of due wills of which each node must be told, if it is not 0. Not written, but counted at the start. */
+    final Map<String, Integer> willsToTell = new HashMap<>();
 
     long term;
     long index = -1;
@@ -30,6 +39,10 @@ final class StateHeader {
     long clusterState;
     long clock;
 
+    boolean uses(Feature feature) {
+        return featuresInUse.contains(feature.name());
+    }
+
     byte[] bytes() {
         ByteWriter out = new ByteWriter().u8(format);
         LongStream.of(term, index, epoch, revision, sessions, claims, retained, routes, nodes, dueWills)
@@ -37,6 +50,9 @@ final class StateHeader {
         out.i64(clusterState).i64(clock);
         if (format >= DataFormat.WITH_FEATURES) {
             out.block(MetaCodec.FEATURES.encode(featuresInUse));
+        }
+        if (!ending.isEmpty()) {
+            EndProgress.BY_NODE.write(out, ending);
         }
         return out.toBytes();
     }
@@ -60,6 +76,9 @@ final class StateHeader {
         head.clock = version == 1 ? 0 : in.i64();
         if (version >= DataFormat.WITH_FEATURES) {
             head.featuresInUse = MetaCodec.FEATURES.decode(in.block());
+            if (in.hasMore()) {
+                head.ending.putAll(EndProgress.BY_NODE.read(in));
+            }
         }
         in.end();
         return head;
@@ -69,6 +88,8 @@ final class StateHeader {
         StateHeader copy = new StateHeader();
         copy.format = format;
         copy.featuresInUse = featuresInUse;
+        copy.ending.putAll(ending);
+        copy.willsToTell.putAll(willsToTell);
         copy.term = term;
         copy.index = index;
         copy.epoch = epoch;

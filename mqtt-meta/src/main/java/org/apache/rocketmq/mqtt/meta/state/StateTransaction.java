@@ -39,7 +39,17 @@ final class StateTransaction implements AutoCloseable {
 
     static StateHeader head(TableStore store) {
         byte[] row = store.get(Table.HEAD, HEAD_KEY);
-        return row == null ? new StateHeader() : StateHeader.read(row);
+        StateHeader head = row == null ? new StateHeader() : StateHeader.read(row);
+        try (RangeScan scan = store.scan(Table.DUE_OF, null)) {
+            for (scan.rows.seekToFirst(); scan.rows.isValid(); scan.rows.next()) {
+                String node = Keys.nodeToTell(scan.rows.key());
+                if (node != null) {
+                    head.willsToTell.merge(node, 1, Integer::sum);
+                }
+            }
+            TableStore.check(scan.rows);
+        }
+        return head;
     }
 
     void clusterStateChanged() {
@@ -67,8 +77,13 @@ final class StateTransaction implements AutoCloseable {
 
     /** Returns a copy of the first rows with a key prefix. */
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] prefix, int most) {
+        return rows(table, prefix, prefix, most);
+    }
+
+    /** Returns a copy of the first rows from a key on, as long as they have the prefix. */
+    <R> SortedMap<byte[], R> rows(Table<R> table, byte[] from, byte[] prefix, int most) {
         try (RangeScan scan = store.scan(table, Keys.end(prefix), changes)) {
-            return TableStore.read(scan.rows, table, prefix, prefix, most);
+            return TableStore.read(scan.rows, table, from, prefix, most);
         }
     }
 

@@ -76,7 +76,7 @@ record Table<R>(String name, Codec<R> rows) {
             record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL),
             record(DueWillRow.class, TEXT, FLAG, MetaCodec.DUE_WILL_5));
 
-    /** Node, whether it must be told, and epoch, for each due will. */
+    /** Node, whether it must be told, and epoch, for each due will. See {@link DueWillRows#UNTRIED}. */
     static final Table<byte[]> DUE_OF = new Table<>("due-of", Codec.BYTES);
 
     /** Node name to its lease. */

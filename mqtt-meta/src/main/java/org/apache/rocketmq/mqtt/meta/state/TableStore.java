@@ -9,9 +9,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -29,14 +28,17 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.RocksObject;
 import org.rocksdb.Snapshot;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
@@ -51,6 +53,11 @@ import org.rocksdb.WriteOptions;
 final class TableStore implements AutoCloseable {
 
     private static final long CACHED = 24L << 20;
+
+    /** Few shards, since files of earlier releases have their filter in one piece, which must fit into a shard. */
+    private static final int CACHE_SHARD_BITS = 1;
+
+    private static final double CACHED_INDEX_SHARE = 0.7;
     private static final long UNFLUSHED = 24L << 20;
 
     /** The write buffer of one table. It is small, so that tables with few writes also release RocksDB's log. */
@@ -61,13 +68,16 @@ final class TableStore implements AutoCloseable {
 
     private static final int OPEN_FILES = 256;
 
+    /** A file is compacted at once if half of so many adjacent keys are deleted, because scans pass them one by one. */
+    private static final long DELETION_WINDOW = 20_000;
+
     static {
         RocksLibrary.load();
     }
 
     final EarliestTimes earliest = new EarliestTimes();
     private final Deque<RocksObject> owned = new ArrayDeque<>();
-    private final Map<Table<?>, ColumnFamilyHandle> families = new HashMap<>();
+    private final IdentityHashMap<Table<?>, ColumnFamilyHandle> families = new IdentityHashMap<>();
     private final WriteOptions unforced = own(new WriteOptions());
     private final ReadOptions readOptions = own(new ReadOptions());
     private final Set<Snapshot> snapshots = ConcurrentHashMap.newKeySet();
@@ -114,11 +124,19 @@ final class TableStore implements AutoCloseable {
     }
 
     private ColumnFamilyOptions tableOptions() {
-        return new ColumnFamilyOptions()
+        Options withCompaction = own(new Options()); // only this class takes the setting
+        withCompaction.setTablePropertiesCollectorFactory(
+                List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        DELETION_WINDOW, DELETION_WINDOW / 2, 0))));
+        return new ColumnFamilyOptions(withCompaction)
                 .setWriteBufferSize(UNFLUSHED_OF_TABLE)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setBlockCache(own(new LRUCache(CACHED)))
+                        .setBlockCache(own(new LRUCache(CACHED, CACHE_SHARD_BITS, false, CACHED_INDEX_SHARE)))
+                        // In one piece, the filter of a million keys would not stay in the cache, and each get would
+                        // read it.
+                        .setIndexType(IndexType.kTwoLevelIndexSearch)
+                        .setPartitionFilters(true)
                         .setCacheIndexAndFilterBlocks(true)
                         .setPinL0FilterAndIndexBlocksInCache(true)
                         .setFilterPolicy(own(new BloomFilter(10))));

@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -41,6 +44,8 @@ final class NodeLeaseTest {
 
     private static final MetaSettings.Timing TIMING =
             new MetaSettings.Timing(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofMillis(500), 100_000);
+
+    private static final int MANY = 2 * MetaWillStore.MAX_PUBLISHING + 100;
 
     @TempDir
     private Path directory;
@@ -83,6 +88,57 @@ final class NodeLeaseTest {
         assertThat(done(node.sessions().claim(new ClientId("dev-1"), false, null))
                         .isPresent())
                 .isTrue();
+    }
+
+    @Test
+    void joinsAgainAfterManyClientsHaveEndedAndReceivesEachWillOnce() {
+        claimManyWithWills();
+        List<DueWill> firstAttempts = publishWills();
+
+        expireAll();
+
+        awaitPublished(firstAttempts);
+    }
+
+    @Test
+    void nextProcessStartsAfterManyClientsHaveEndedAndReceivesEachWillOnce() throws IOException, InterruptedException {
+        claimManyWithWills();
+        node.close();
+
+        node = new Metadata(
+                null, new LocalTransport(member), "node-1", "node-1:1", TIMING, new CountingMeters(), scheduler);
+        node.start(Duration.ofSeconds(20));
+
+        assertThat(done(node.counts()).claims()).isZero();
+        awaitPublished(publishWills());
+    }
+
+    private void claimManyWithWills() {
+        Will will = new Will(new TopicName("will"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, false);
+        done(Stages.all(IntStream.range(0, MANY)
+                .mapToObj(i -> node.sessions().claim(new ClientId("dev-" + i), true, will))
+                .toList()));
+    }
+
+    /** @return the wills that needed no search */
+    private List<DueWill> publishWills() {
+        List<DueWill> firstAttempts = new CopyOnWriteArrayList<>();
+        UntriedWills untried = (UntriedWills) node.wills();
+        node.wills().listen(will -> {
+            if (untried.takeFirstAttempt(will) && !untried.takeFirstAttempt(will)) {
+                firstAttempts.add(will);
+            }
+            CompletionStage<Void> unused = node.wills().published(will);
+        });
+        return firstAttempts;
+    }
+
+    private void awaitPublished(List<DueWill> firstAttempts) {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            assertThat(firstAttempts.size()).isEqualTo(MANY);
+            assertThat(done(node.counts()).dueWills()).isZero();
+        });
+        assertThat(firstAttempts).doesNotHaveDuplicates();
     }
 
     @Test

@@ -84,6 +84,35 @@ final class RouteReplicaTest {
         assertThat(others("b")).isEmpty();
     }
 
+    @Test
+    void reportsAFilterOfANodeAndOfStoredSessionsOnce() {
+        snapshot(filter("a", RouteRow.STORED), filter("b", RouteRow.STORED), filter("a", "self"), filter("c", "self"));
+        replica.listen(new RecordingListener());
+        assertThat(events).containsExactlyInAnyOrder("+a", "+b", "+c");
+
+        events.clear();
+        changes(gone(filter("a", "self")), filter("c", RouteRow.STORED), gone(filter("c", "self")));
+        changes(filter("b", "self"), gone(filter("b", RouteRow.STORED)), gone(filter("a", RouteRow.STORED)));
+        assertThat(events).containsExactly("-a");
+    }
+
+    @Test
+    void laterSnapshotRemovesAtItsEndWhatNeitherPagesNorChangesHad() {
+        snapshot(filter("moved", RouteRow.STORED), filter("old", RouteRow.STORED), peer("old", RouteRow.STORED));
+        replica.listen(new RecordingListener());
+        events.clear();
+
+        RouteRow kept = peer("kept", RouteRow.STORED);
+        replica.apply(delta(true, new RouteRow.Cursor(1, kept), kept), true);
+        changes(filter("new", RouteRow.STORED));
+        assertThat(events).containsExactly("+new");
+        replica.apply(delta(true, null, filter("moved", "self")), false);
+
+        assertThat(events).containsExactly("+new", "-old");
+        assertThat(replica.hasPeer(new ClientId("old"))).isFalse();
+        assertThat(replica.hasPeer(new ClientId("kept"))).isTrue();
+    }
+
     private void snapshot(RouteRow... rows) {
         replica.apply(delta(true, null, rows), true);
     }

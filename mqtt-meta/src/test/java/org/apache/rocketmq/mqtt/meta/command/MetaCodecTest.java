@@ -82,6 +82,7 @@ final class MetaCodecTest {
                 new Result.Refused("why not é"),
                 new Result.Expired(7),
                 new Result.Compared(true),
+                new Result.StillEnding(),
                 new Result.NameTaken("host:7001"),
                 new Result.NotTaken(List.of(1, 65_535)),
                 new Result.Ended(null),
@@ -146,7 +147,8 @@ final class MetaCodecTest {
                 new Answer.RouteDelta(true, List.of(row), 4, new RouteRow.Cursor(4, row), 9, true, false, null),
                 new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, clusterState),
                 new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, withFeatures),
-                new Answer.WillPage(List.of(will), true),
+                new Answer.WillPage(List.of(will), true, List.of()),
+                new Answer.WillPage(List.of(will), false, List.of(3L)),
                 new Answer.StatusCounts(1, 2, 3, 4, 5, 6, -1),
                 new Answer.ClusterView(
                         List.of(new Answer.Member("h:1", "leader", 0), new Answer.Member("h:2", "follower", 5)),
@@ -272,8 +274,8 @@ final class MetaCodecTest {
                 .hasMessage("query tag: 77 (expected: 1..8)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..8)");
-        assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 10}))
-                .hasMessage("result tag: 10 (expected: 1..9)");
+        assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 11}))
+                .hasMessage("result tag: 11 (expected: 1..10)");
     }
 
     @Test

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,6 +52,18 @@ final class DeletedKeysTest extends StateTestBase {
     @Test
     void pollForRoutesPassesNone() throws RocksDBException {
         assertThat(passedBy(() -> state.query(new Query.RouteChanges("n1", 1, 0, 1, null, Long.MAX_VALUE))))
+                .isZero();
+    }
+
+    @Test
+    void pollForRoutesPassesNoPublishedWills() throws RocksDBException {
+        writer.done("n2", new Command.LeaveNode("n2", 1));
+        Answer.WillPage page = (Answer.WillPage) state.query(new Query.DueWills("n1", 1, 0, Integer.MAX_VALUE, true));
+        page.wills().subList(0, CLIENTS).forEach(will -> writer.done("n1", new Command.WillPublished(will.claim())));
+
+        Query poll = new Query.RouteChanges("n1", 1, 0, 1, null, Long.MAX_VALUE);
+        assertThat(passedBy(() -> assertThat(((Answer.RouteDelta) state.query(poll)).hasWills())
+                        .isTrue()))
                 .isZero();
     }
 

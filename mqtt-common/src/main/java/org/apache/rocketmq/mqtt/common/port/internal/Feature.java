@@ -17,5 +17,11 @@ public enum Feature {
     SENT_AHEAD,
 
     /** Messages of a light queue may be in a bucket, which many light queues share. */
-    BUCKETS
+    BUCKETS,
+
+    /**
+     * The metadata ends the clients of a dead gateway in several log entries, lets its next run join after that, and
+     * tells which wills were never tried.
+     */
+    STEPWISE_ENDS
 }
