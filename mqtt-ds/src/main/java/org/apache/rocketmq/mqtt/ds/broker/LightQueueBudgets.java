@@ -280,7 +280,7 @@ final class LightQueueBudgets {
             } else if (answer.isEmpty()) {
                 use.notCounted();
             } else {
-                use.counted(answer.get().queues(), own, shared, isSettled);
+                use.counted(answer.get().queues(), own, shared, isSettled && !broker.index.isStalled());
                 if (answer.get().queues() < answer.get().quota()) {
                     use.fellBelowQuota();
                 } else if (budget.quota() != UNLIMITED) {

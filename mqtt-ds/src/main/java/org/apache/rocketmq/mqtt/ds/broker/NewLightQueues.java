@@ -91,7 +91,6 @@ final class NewLightQueues {
             isFirst = waiting.isEmpty();
             waiting.addLast(queue);
         }
-        onNewQueue.run();
         if (isFirst) {
             scheduler.after(PAUSES.firstMillis(), this::askOldest);
         }
@@ -125,6 +124,7 @@ final class NewLightQueues {
                     known.clear();
                 }
                 known.add(queue.hash());
+                onNewQueue.run();
             }
             return end > 0;
         });

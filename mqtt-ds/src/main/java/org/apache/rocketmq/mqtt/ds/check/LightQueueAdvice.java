@@ -26,6 +26,9 @@ final class LightQueueAdvice {
         if (queues == LightQueueBudget.UNLIMITED) {
             return Row.passed(ROOM, limit);
         }
+        if (budget.isExceeded()) {
+            return Row.advice(ROOM, "none: the quota is exceeded");
+        }
         String needs = budget.isInFiles() ? "; each needs an open file and a memory map" : "";
         if (count.isEmpty()) {
             String where = ". The broker does not tell their number: see the gateway's mqtt_light_queues_used";

@@ -83,6 +83,15 @@ final class BrokerStepsTest {
                 .isEmpty();
     }
 
+    @Test
+    void seesNoRoomAboveTheQuotaOfRocketMq4() {
+        BrokerFacts fit = master("maxLmqConsumeQueueNum=100");
+        BrokerFacts full =
+                new BrokerFacts(fit.server(), "V4_9_7", fit.configuration(), LightQueuePull.TOO_MANY_QUEUES, "");
+        assertThat(LightQueueAdvice.row(full, Optional.empty(), 15_000).mark()).isEqualTo("advice");
+        assertThat(lines(full)).contains("  maxLmqConsumeQueueNum=20000");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "storeType=default, 7000, ok, 7000 in use",
