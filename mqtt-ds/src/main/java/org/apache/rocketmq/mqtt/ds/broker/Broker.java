@@ -42,6 +42,8 @@ public final class Broker {
     volatile long generationWithoutLoss; // the latest one that this node started only as a precaution
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
+    volatile boolean hasQueuesInRocksDb;
+    volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
     private final String name;
     private final long lastRunMark;
@@ -194,7 +196,7 @@ public final class Broker {
 
     /** Whether messages can be sent to the broker, as far as is known. */
     public boolean takesMessages() {
-        return hasMaster() && !isLeftOut();
+        return hasMaster() && !isLeftOut() && !rebuildsQueues;
     }
 
     /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
@@ -260,6 +262,12 @@ public final class Broker {
     /** Whether the master has changed or lost its connection, and its log is not yet compared with the known one. */
     public boolean mayHaveOtherLog() {
         return doubts.mayHaveOtherMaster();
+    }
+
+    /** Whether a message could damage the queues, until the log is checked: see {@link QueueRebuildCheck}. */
+    boolean mayRebuildQueues() {
+        return rebuildsQueues
+                || (doubts.mayHaveOtherMaster() && hasFirstMark() && (hasQueuesInRocksDb || progress == null));
     }
 
     /** Whether a slave has each message that can be read at the master, as with DLedger. */

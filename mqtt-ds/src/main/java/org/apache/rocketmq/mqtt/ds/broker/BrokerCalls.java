@@ -35,6 +35,7 @@ public final class BrokerCalls {
     private final ReplyCalls replies;
     private final SendCalls sends;
     final CapabilityPoller capabilities;
+    final QueueRebuildCheck rebuilds;
 
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
@@ -43,6 +44,7 @@ public final class BrokerCalls {
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
+        this.rebuilds = new QueueRebuildCheck(connections);
     }
 
     public BrokerAdmin admin() {

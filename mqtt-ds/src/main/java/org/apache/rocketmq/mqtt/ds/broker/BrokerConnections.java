@@ -86,6 +86,13 @@ final class BrokerConnections {
         });
     }
 
+    /** Fails as not sent after a check of the log. The sender tries again, since its permit may have ended by then. */
+    <T> CompletionStage<T> hold(Broker broker) {
+        return askForLogEnd.apply(broker).thenApply(asked -> {
+            throw AsyncRemotingClient.notSent(broker + " may rebuild its queues after a start");
+        });
+    }
+
     /** Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible. */
     <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
         return checkLog(broker, answer).thenApply(value -> {

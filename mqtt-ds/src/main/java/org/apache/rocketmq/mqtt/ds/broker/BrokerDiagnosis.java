@@ -16,6 +16,8 @@ final class BrokerDiagnosis {
         Failure failure = broker.outage.get().failure();
         if (!broker.hasMaster()) {
             problems.add(problem(broker, broker.isListed() ? Cause.NO_MASTER : Cause.AWAY, ""));
+        } else if (broker.rebuildsQueues) {
+            problems.add(problem(broker, Cause.SLOW, "it rebuilds its queues after a start"));
         } else if (failure != null) {
             problems.add(problem(broker, failure.cause(), failure.detail()));
         } else if (broker.symptoms.unreplicated().isLong(nowNanos)) {

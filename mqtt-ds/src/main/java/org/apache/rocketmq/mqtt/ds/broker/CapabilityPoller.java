@@ -84,6 +84,7 @@ final class CapabilityPoller {
                 broker.mayUseDLedger = !facts.hasConfiguration() || facts.isOn("enableDLegerCommitLog");
                 broker.isRocketMq = facts.release().isPresent();
                 broker.lightQueues.budget = LightQueueBudget.of(facts);
+                broker.hasQueuesInRocksDb = now.hasLightQueues() && !facts.keepsLightQueuesInFiles();
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());

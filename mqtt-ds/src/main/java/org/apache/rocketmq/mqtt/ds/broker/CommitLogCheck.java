@@ -55,7 +55,10 @@ final class CommitLogCheck {
 
     /** Fails if the server does not answer, answers with an error, or is not the master. */
     CompletionStage<Verdict> run(boolean withProgress) {
-        boolean isEndEnough = !withProgress && !broker.doubts.mayHaveOtherMaster() && broker.progress() != null;
+        boolean isEndEnough = !withProgress
+                && !broker.doubts.mayHaveOtherMaster()
+                && !broker.rebuildsQueues
+                && broker.progress() != null;
         if (!isEndEnough || broker.logEndRequest != LogEndRequest.REPLICATION_STATUS) {
             return askRuntimeInfo();
         }
@@ -117,9 +120,17 @@ final class CommitLogCheck {
                 throw new GatewayException(Category.FATAL, broker + " does not report " + BrokerProgress.LOG_END);
             }
             return findChange(settings, info, askedMillis)
-                    .thenCompose(change ->
-                            calls.capabilities.afterStart(broker, info).thenCompose(asked -> handle(change, info)));
+                    .thenCompose(change -> afterStart(info).thenCompose(isUsable -> handle(change, info)));
         });
+    }
+
+    /** Fails while a master that has started anew rebuilds its queues, so that they are neither read nor written. */
+    private CompletionStage<Void> afterStart(Map<String, String> info) {
+        return calls.capabilities
+                .afterStart(broker, info)
+                .thenCompose(asked -> isOutdated()
+                        ? CompletableFuture.completedStage(null)
+                        : calls.rebuilds.require(broker, BrokerProgress.bootMillis(info)));
     }
 
     private CompletionStage<Result> findChange(

@@ -219,6 +219,7 @@ public final class CommitLogTracker {
             return Outcome.REFUSED;
         }
         broker.wasAway();
+        broker.rebuildsQueues = false; // it may be down instead; sends wait for the next check all the same
         return Outcome.UNANSWERED;
     }
 

@@ -125,6 +125,9 @@ public final class SendCalls {
 
     private CompletionStage<RemotingCommand> call(
             Broker broker, int code, CommandCustomHeader header, byte[] body, long timeoutMillis) {
+        if (broker.mayRebuildQueues()) {
+            return connections.hold(broker);
+        }
         long sentNanos = System.nanoTime();
         String master = broker.address();
         CompletionStage<RemotingCommand> answer = connections
@@ -181,14 +184,18 @@ public final class SendCalls {
         return ids == null ? new String[0] : ids.split(",", -1);
     }
 
-    /** An offset message id consists of the broker's address and, in 16 hex digits, the commit-log offset. */
     private static long positionOf(Broker broker, String offsetMessageId) {
         if (broker.isSuspect()) {
             return UNKNOWN_POSITION;
         }
-        int end = offsetMessageId.length();
-        long position = broker.positionOf(Long.parseUnsignedLong(offsetMessageId, end - 16, end, 16));
+        long position = broker.positionOf(commitLogOffsetOf(offsetMessageId));
         broker.acknowledgedAt(position);
         return position;
+    }
+
+    /** An offset message id consists of the broker's address and, in 16 hex digits, the commit-log offset. */
+    static long commitLogOffsetOf(String offsetMessageId) {
+        int end = offsetMessageId.length();
+        return Long.parseUnsignedLong(offsetMessageId, end - 16, end, 16);
     }
 }

@@ -128,6 +128,7 @@ final class LightQueueWatchTest {
     @Test
     void rocksDbHasNoLimitAlsoForAGatewayThatCannotAskItYet() throws Exception {
         brokerIs("V5_5_0", OF_5_5 + " rocksdbCQDoubleWriteEnable=true combineCQUseRocksdbForLmq=true");
+        server.showsMarkerAt(100);
         Cluster cluster = gateway();
         use(cluster, 0, 30_000);
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);

@@ -304,6 +304,20 @@ public final class ScriptedServer implements AutoCloseable {
         });
     }
 
+    /** As a broker with RocksDB: the latest marker that can be read is there. Other queues are answered as before. */
+    ScriptedServer showsMarkerAt(long commitLogOffset) {
+        Function<RemotingCommand, @Nullable RemotingCommand> others =
+                answers.getOrDefault(RequestCode.PULL_MESSAGE, request -> null);
+        return answers(RequestCode.PULL_MESSAGE, request -> {
+            if (!QueueRebuildCheck.QUEUE.equals(request.getExtFields().get("topic"))) {
+                return others.apply(request);
+            }
+            RemotingCommand response = code(ResponseCode.SUCCESS, "");
+            response.setBody(encoded(commitLogOffset, 200, "marker"));
+            return response;
+        });
+    }
+
     private static byte[] encoded(long commitLogOffset, int bytes, String key) {
         MessageExt message = new MessageExt();
         message.setTopic("other");
@@ -322,7 +336,7 @@ public final class ScriptedServer implements AutoCloseable {
         }
     }
 
-    private static RemotingCommand withFields(int responseCode, Map<String, String> fields) {
+    static RemotingCommand withFields(int responseCode, Map<String, String> fields) {
         RemotingCommand response = code(responseCode, "");
         fields.forEach(response::addExtField);
         return response;

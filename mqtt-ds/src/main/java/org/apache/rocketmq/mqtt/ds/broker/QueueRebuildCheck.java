@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a master with queues in RocksDB has rebuilt them since its start. Until then its queues end too
+ * early, and a new message gets the offset of a stored one. No figure shows that: {@code dispatchBehindBytes} does not
+ * count the buffer of RocketMQ's {@code RocksGroupCommitService}. So this class stores a marker in a light queue of its
+ * own. The buffer keeps its order, so all queues are complete when the marker can be read. One check of a broker runs
+ * at a time.
+ */
+final class QueueRebuildCheck {
+
+    /** Also the topic of the markers, since they would do the same harm in any other. */
+    static final String QUEUE = "%LMQ%mqtt-gateway-rebuild";
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueRebuildCheck.class);
+    private static final byte[] BODY = {0};
+    private static final long HOLD_MILLIS = 1_000;
+    private static final int MOST_READ = 32;
+
+    /** A broker that refuses markers for so long, for example a read-only one, must still deliver what it has. */
+    private static final int MOST_REFUSALS = 16;
+
+    private final BrokerConnections connections;
+    private final Map<Broker, Run> runs = new ConcurrentHashMap<>();
+
+    /** One process of a master. */
+    private static final class Run {
+        final long bootMillis;
+        volatile boolean isComplete;
+        volatile long firstMarker = -1; // in the commit log
+        volatile long readFrom;
+        final AtomicInteger refusals = new AtomicInteger();
+
+        Run(long bootMillis) {
+            this.bootMillis = bootMillis;
+        }
+    }
+
+    QueueRebuildCheck(BrokerConnections connections) {
+        this.connections = connections;
+    }
+
+    /** Fails with RETRY while the queues may be incomplete. Asks nothing if they were complete since this start. */
+    CompletionStage<Void> require(Broker broker, long bootMillis) {
+        Run run = runs.compute(
+                broker, (same, last) -> last != null && last.bootMillis == bootMillis ? last : new Run(bootMillis));
+        if (run.isComplete || !broker.hasQueuesInRocksDb) {
+            broker.rebuildsQueues = false;
+            return CompletableFuture.completedStage(null);
+        }
+        return storeMarker(broker, run).thenAccept(isComplete -> {
+            if (!isComplete && !broker.rebuildsQueues) {
+                LOG.warn("broker={} may still rebuild its queues after its start: its messages wait", broker);
+            } else if (isComplete && broker.rebuildsQueues) {
+                LOG.info("broker={} is used again after its start", broker);
+            }
+            run.isComplete = isComplete;
+            broker.rebuildsQueues = !isComplete;
+            if (!isComplete) {
+                throw new GatewayException(Category.RETRY, broker + " rebuilds its queues");
+            }
+        });
+    }
+
+    /** Each check stores another one: RocketMQ can replace a marker by an older one that it indexes with it. */
+    private CompletionStage<Boolean> storeMarker(Broker broker, Run run) {
+        Map<String, String> properties = Map.of(
+                MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID(), MessageProperties.GATEWAY, "1");
+        return connections
+                .sends
+                .call(
+                        broker.address(),
+                        RequestCode.SEND_MESSAGE_V2,
+                        RequestHeaders.send(QUEUE, 0, 1, properties),
+                        BODY,
+                        BrokerCalls.HELD_PULL_GRACE_MILLIS) // a master may wait five seconds for its slaves
+                .thenCompose(response -> {
+                    if (SendResult.of(response.getCode(), response.getRemark()).stored() != IsStored.YES) {
+                        return CompletableFuture.completedStage(givesUp(broker, run, response));
+                    }
+                    long offset = Long.parseLong(response.getExtFields().get("queueOffset"));
+                    if (run.firstMarker < 0) {
+                        run.firstMarker = SendCalls.commitLogOffsetOf(
+                                Objects.requireNonNull(response.getExtFields().get("msgId")));
+                        run.readFrom = offset;
+                    }
+                    return readMarkers(broker, run, offset);
+                });
+    }
+
+    private CompletionStage<Boolean> readMarkers(Broker broker, Run run, long latestOffset) {
+        return connections
+                .pulls
+                .call(
+                        broker.address(),
+                        RequestCode.PULL_MESSAGE,
+                        RequestHeaders.pull(QUEUE, 0, PullFilter.ALL, run.readFrom, MOST_READ, HOLD_MILLIS),
+                        null,
+                        HOLD_MILLIS + BrokerCalls.HELD_PULL_GRACE_MILLIS)
+                .thenApply(response -> switch (response.getCode()) {
+                    case ResponseCode.SUCCESS -> {
+                        List<MessageExt> markers = MessageListDecoder.decode(response.getBody());
+                        run.readFrom = Math.min(run.readFrom + markers.size(), latestOffset + 1);
+                        yield markers.stream().anyMatch(marker -> marker.getCommitLogOffset() >= run.firstMarker);
+                    }
+                    case ResponseCode.PULL_NOT_FOUND,
+                            ResponseCode.PULL_RETRY_IMMEDIATELY,
+                            ResponseCode.PULL_OFFSET_MOVED -> false;
+                    default -> givesUp(broker, run, response);
+                });
+    }
+
+    /** A busy broker is asked again without a limit: under load, the rebuild takes longest. */
+    private static boolean givesUp(Broker broker, Run run, RemotingCommand refusal) {
+        if (refusal.getCode() == ResponseCode.SYSTEM_BUSY || run.refusals.incrementAndGet() < MOST_REFUSALS) {
+            return false;
+        }
+        LOG.warn(
+                "broker={} is used without a check that its queues are complete, since it refuses {}: code {}, {}",
+                broker,
+                QUEUE,
+                refusal.getCode(),
+                refusal.getRemark());
+        return true;
+    }
+}
