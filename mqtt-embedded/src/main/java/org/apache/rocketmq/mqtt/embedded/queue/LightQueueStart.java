@@ -2,11 +2,11 @@
 package org.apache.rocketmq.mqtt.embedded.queue;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.rocketmq.store.DefaultMessageStore;
 import org.apache.rocketmq.store.config.MessageStoreConfig;
@@ -24,11 +24,13 @@ public final class LightQueueStart {
     private final DefaultMessageStore store;
     private final MessageStoreConfig config;
     private final Path folder;
+    private final Trash trash;
 
     public LightQueueStart(DefaultMessageStore store) {
         this.store = store;
         this.config = store.getMessageStoreConfig();
         this.folder = Path.of(config.getStorePathRootDir(), "lightqueues");
+        this.trash = new Trash(folder.resolveSibling("lightqueues.deleted"));
     }
 
     /**
@@ -41,11 +43,12 @@ public final class LightQueueStart {
         boolean isLoaded = false;
         try {
             String allQueues = StorePathConfigHelper.getStorePathConsumeQueue(config.getStorePathRootDir());
-            QueueFiles.moveToIndex(Path.of(allQueues), index);
+            QueueFiles.moveToIndex(Path.of(allQueues), index, trash);
             MixedQueueStore queues = new MixedQueueStore(store, index);
             install(queues);
             if (load.call()) {
                 queues.complete();
+                trash.emptyInBackground();
                 isLoaded = true;
             }
             return isLoaded;
@@ -70,6 +73,7 @@ public final class LightQueueStart {
     /** Like {@link #inRocksDb}. Fails if there are more light queues than this process may open files. */
     public boolean inFiles(Callable<Boolean> load) throws Exception {
         if (!Files.exists(folder)) {
+            trash.emptyInBackground();
             return load.call();
         }
         try (LightQueueIndex index = new LightQueueIndex(folder)) {
@@ -83,7 +87,8 @@ public final class LightQueueStart {
         }
         store.getQueueStore().flush();
         store.recoverTopicQueueTable();
-        deleteIndex();
+        trash.add(List.of(folder));
+        trash.emptyInBackground();
         return true;
     }
 
@@ -95,13 +100,5 @@ public final class LightQueueStart {
                         + free + "). Raise the limit of open files, or leave them in RocksDB");
             }
         }
-    }
-
-    /** Renames it first, so that no start finds a part of it. */
-    private void deleteIndex() throws IOException {
-        Path unused = folder.resolveSibling("lightqueues.deleted");
-        QueueFiles.delete(unused);
-        Files.move(folder, unused);
-        QueueFiles.delete(unused);
     }
 }

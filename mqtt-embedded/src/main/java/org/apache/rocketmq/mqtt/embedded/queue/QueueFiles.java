@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.store.DispatchRequest;
@@ -24,24 +23,20 @@ final class QueueFiles {
     private QueueFiles() {}
 
     /** Moves the light queues out of RocketMQ's folder of queues. Opens one file at a time, so any number works. */
-    static void moveToIndex(Path allQueues, LightQueueIndex index) throws IOException {
+    static void moveToIndex(Path allQueues, LightQueueIndex index, Trash trash) throws IOException {
         List<Path> moved = new ArrayList<>();
         for (Path topic : list(allQueues)) {
             String queue = topic.getFileName().toString();
-            if (LogIndexer.isLightQueue(queue, 0)) {
-                for (Path file : list(topic.resolve("0"))) {
+            Path files = topic.resolve("0");
+            if (LogIndexer.isLightQueue(queue, 0) && Files.exists(files)) {
+                for (Path file : list(files)) {
                     read(file, queue, index);
                 }
-                moved.add(topic);
+                moved.add(list(topic).size() == 1 ? topic : files);
             }
         }
         index.save(index.checkpoint());
-        for (Path topic : moved) {
-            delete(topic.resolve("0"));
-            if (list(topic).isEmpty()) {
-                Files.delete(topic);
-            }
-        }
+        trash.add(moved);
     }
 
     /** The name of a file is the number of its first byte in the queue. Zeros follow its last entry. */
@@ -95,17 +90,6 @@ final class QueueFiles {
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.sorted().toList();
-        }
-    }
-
-    static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -130,7 +130,7 @@ final class TestStore implements AutoCloseable {
 
     /** False if RocksDB or RocketMQ changed their files in the background meanwhile. */
     private boolean copiesAtOneMoment(Path copy) throws IOException {
-        QueueFiles.delete(copy);
+        Trash.delete(copy);
         Map<Path, Long> before = sizes();
         for (Path file : before.keySet()) {
             Files.copy(file, copy.resolve(folder.relativize(file)));
