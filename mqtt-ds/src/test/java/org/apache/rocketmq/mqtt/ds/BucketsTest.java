@@ -53,7 +53,7 @@ final class BucketsTest {
 
     @BeforeAll
     static void start() {
-        gateways = new TestGateways(settings -> settings.maxFileLightQueues(LightQueueRoom.SHARED_QUEUES + 2_000));
+        gateways = new TestGateways(settings -> settings.maxFileLightQueues(LightQueueRoom.BUCKETS + 2_000));
         a = gateways.start("gateway-a");
         b = gateways.start("gateway-b");
     }

@@ -173,7 +173,7 @@ final class LightQueueBudgets {
         return budget == null ? maxInFiles : budget.queues(maxInFiles);
     }
 
-    /** Without the shared queues. */
+    /** Without the buckets. */
     private long usedAt(Broker broker) {
         return Math.max(0, census.own() + Objects.requireNonNullElse(broker.lightQueues.correction(), 0L));
     }

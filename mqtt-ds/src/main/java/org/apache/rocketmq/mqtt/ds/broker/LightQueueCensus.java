@@ -34,7 +34,7 @@ final class LightQueueCensus {
 
     /** Returns whether other gateways should learn of it. */
     boolean add(String queue) {
-        return (queue.startsWith(LightQueueRoom.SHARED_PREFIX) ? shared : own).add(queue);
+        return (queue.startsWith(LightQueueRoom.BUCKET_PREFIX) ? shared : own).add(queue);
     }
 
     /** The queues of single filters, clients and gateways. */

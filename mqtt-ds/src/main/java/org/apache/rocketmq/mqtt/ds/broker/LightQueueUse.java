@@ -17,7 +17,7 @@ final class LightQueueUse {
     private volatile @Nullable Long correction;
     private volatile @Nullable Long refusedAtNanos;
 
-    /** Its queues that are not shared, less {@link LightQueueCensus#own}; null until it was asked for its count. */
+    /** Its queues that are no buckets, less {@link LightQueueCensus#own}; null until it was asked for its count. */
     @Nullable
     Long correction() {
         return correction;
@@ -30,7 +30,7 @@ final class LightQueueUse {
      * @param isSettled false while queues of the census may still be on their way to the broker
      */
     void counted(long count, long own, long shared, boolean isSettled) {
-        long notShared = Math.max(count - shared, Math.min(count, own)); // other brokers may have the shared ones
+        long notShared = Math.max(count - shared, Math.min(count, own)); // other brokers may have the buckets
         Long before = correction;
         correction = isSettled || before == null ? notShared - own : Math.max(before, notShared - own);
     }

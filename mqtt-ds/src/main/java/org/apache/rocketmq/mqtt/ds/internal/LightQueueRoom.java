@@ -5,22 +5,22 @@ package org.apache.rocketmq.mqtt.ds.internal;
 public enum LightQueueRoom {
     /** Each topic filter can have its own light queue. */
     AMPLE,
-    /** Only the shared queues and the reserve for busy filters still fit. */
+    /** Only the buckets and the reserve for busy filters still fit. */
     SCARCE,
-    /** No further queue of a filter may be created. The shared queues have their own part of the budget. */
+    /** No further queue of a filter may be created. The buckets have their own part of the budget. */
     NONE;
 
-    /** The most light queues that filters share. */
-    public static final int SHARED_QUEUES = 4_096;
+    /** The light queues that filters and clients share. */
+    public static final int BUCKETS = 4_096;
 
-    /** Begins the names of the shared queues. */
-    public static final String SHARED_PREFIX = "%LMQ%~s%";
+    /** Begins the names of the buckets. */
+    public static final String BUCKET_PREFIX = "%LMQ%~s%";
 
     private static final int RESERVE = 2_000;
 
-    /** @param free a broker's budget, less its queues that are not shared */
+    /** @param free a broker's budget, less its queues that are no buckets */
     public static LightQueueRoom of(long free) {
-        return free <= SHARED_QUEUES ? NONE : free <= SHARED_QUEUES + RESERVE ? SCARCE : AMPLE;
+        return free <= BUCKETS ? NONE : free <= BUCKETS + RESERVE ? SCARCE : AMPLE;
     }
 
     /** Whether operators are warned: a quarter more queues would make the room scarce. */

@@ -70,8 +70,8 @@ final class LightQueueWatchTest {
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
 
         use(cluster, 0, 10_000);
-        IntStream.range(0, LightQueueRoom.SHARED_QUEUES)
-                .forEach(i -> cluster.onLightQueueUse(new QueueName(LightQueueRoom.SHARED_PREFIX + i)));
+        IntStream.range(0, LightQueueRoom.BUCKETS)
+                .forEach(i -> cluster.onLightQueueUse(new QueueName(LightQueueRoom.BUCKET_PREFIX + i)));
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
         assertThat(meters.gauge("mqtt_light_queues_used")).isBetween(13_000L, 15_000L);
         assertThat(meters.gauge("mqtt_light_queues_budget")).isEqualTo(15_000);
