@@ -26,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterAll;
@@ -53,7 +52,7 @@ final class BucketsTest {
 
     @BeforeAll
     static void start() {
-        gateways = new TestGateways(settings -> settings.maxFileLightQueues(LightQueueRoom.BUCKETS + 2_000));
+        gateways = new TestGateways(settings -> settings.maxFileLightQueues(LmqNames.BUCKETS + 2_000));
         a = gateways.start("gateway-a");
         b = gateways.start("gateway-b");
     }

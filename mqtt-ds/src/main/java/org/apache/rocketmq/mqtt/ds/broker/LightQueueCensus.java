@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ final class LightQueueCensus {
 
     /** Returns whether other gateways should learn of it. */
     boolean add(String queue) {
-        return (queue.startsWith(LightQueueRoom.BUCKET_PREFIX) ? shared : own).add(queue);
+        return (queue.startsWith(LmqNames.BUCKET) ? shared : own).add(queue);
     }
 
     /** The queues of single filters, clients and gateways. */

@@ -7,6 +7,14 @@ import org.apache.rocketmq.common.message.MessageExt;
 /** A response to a pull. {@code next} is the offset for the next one, {@code max} that after the newest message. */
 public record PullResponse(Outcome outcome, List<MessageExt> messages, long next, long min, long max) {
 
+    /**
+     * The offset of the first message, but at least the given one. Brokers skip messages of deleted commit-log files, and
+     * only the next offset shows it.
+     */
+    public long firstFrom(long offset) {
+        return Math.max(offset, next - messages.size());
+    }
+
     public enum Outcome {
         FOUND,
         /** The queue has no message at the offset, and got none while the pull was held. */

@@ -64,11 +64,9 @@ final class MergedQueue implements OffsetQueue {
         }
 
         CompletionStage<Page> pull(long offset, int max, long holdMillis) {
-            return queue.pull(offset, max, holdMillis).thenApply(pulled -> {
-                // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
-                long first = Math.max(offset, pulled.next() - pulled.messages().size());
-                return new Page(this, first, pulled.messages(), pulled.min(), pulled.max());
-            });
+            return queue.pull(offset, max, holdMillis)
+                    .thenApply(pulled ->
+                            new Page(this, pulled.firstFrom(offset), pulled.messages(), pulled.min(), pulled.max()));
         }
 
         CompletionStage<Long> placeOf(long offset) {

@@ -39,12 +39,15 @@ public final class LmqNames {
     private static final String RETRY = PREFIX + "%retry%";
     private static final String DEAD = PREFIX + "~d%";
     private static final String NODE = PREFIX + "~n%";
-    static final String BUCKET = PREFIX + "~s%";
+
+    /** Begins the name of each bucket. */
+    public static final String BUCKET = PREFIX + "~s%";
 
     // Part of the stored format. Clients have buckets of their own, which stay empty in a fleet without direct
     // messages.
     private static final int BUCKETS_OF_FILTERS = 3_072;
     private static final int BUCKETS_OF_CLIENTS = 1_024;
+    public static final int BUCKETS = BUCKETS_OF_FILTERS + BUCKETS_OF_CLIENTS;
 
     private static final String HASHED_ID = "~h%";
     private static final char ESCAPE = '~';

@@ -41,7 +41,7 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Met
 
     @Override
     public void onPulled(QueueAddress queue, long offset, PullResponse response) {
-        long at = Math.max(offset, response.next() - response.messages().size());
+        long at = response.firstFrom(offset);
         long lag = 0; // of the offset that the broker will assign next, behind the end of the queue
         for (MessageExt entry : response.messages()) {
             lag = lagAfter(queue, entry, at++, lag);

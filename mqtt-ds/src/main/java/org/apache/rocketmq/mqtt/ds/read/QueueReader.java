@@ -72,8 +72,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     CompletionStage<ReadResult> decode(
             PullResponse response, long offset, int max, Supplier<Map<Long, Message>> announced) {
         int count = response.messages().size();
-        // Brokers skip messages of deleted commit-log files. Only the next offset shows it.
-        long first = count == 0 ? offset : Math.max(offset, response.next() - count);
+        long first = count == 0 ? offset : response.firstFrom(offset);
         List<StoredMessage> messages = new ArrayList<>(count);
         List<Unresolved> references = new ArrayList<>(0);
         int referenced = 0;
@@ -214,8 +213,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     /** How many entries have expired from an offset on, which is before the end. */
     CompletionStage<Long> expiredFrom(long offset) {
         return queue.broker().offsetSearches().run(() -> pull(offset, 1, 0)).thenApply(response -> {
-            long firstKept = Math.max(
-                    response.min(), response.next() - response.messages().size());
+            long firstKept = response.firstFrom(response.min());
             return Math.max(0, Math.min(firstKept, response.max()) - offset);
         });
     }

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
@@ -70,8 +71,7 @@ final class LightQueueWatchTest {
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
 
         use(cluster, 0, 10_000);
-        IntStream.range(0, LightQueueRoom.BUCKETS)
-                .forEach(i -> cluster.onLightQueueUse(new QueueName(LightQueueRoom.BUCKET_PREFIX + i)));
+        IntStream.range(0, LmqNames.BUCKETS).forEach(i -> cluster.onLightQueueUse(new QueueName(LmqNames.BUCKET + i)));
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
         assertThat(meters.gauge("mqtt_light_queues_used")).isBetween(13_000L, 15_000L);
         assertThat(meters.gauge("mqtt_light_queues_budget")).isEqualTo(15_000);
