@@ -87,7 +87,7 @@ public final class FakePorts {
     public final PortControl claimAnswers = new PortControl();
 
     public final PortControl logins = new PortControl();
-    /** The clients whose due wills no gateway has tried to store. */
+    /** Clients with a will that is due, and that no gateway has tried to store yet. */
     public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
 
     public boolean watchesThrow;

@@ -49,10 +49,10 @@ record DeviceVisits(
         private final int device;
         private final MqttClient mqtt;
 
-        /** Flows whose SUBACK or message has not arrived. */
+        /** The topics, by flow number, for which the device still waits for a SUBACK or a message. */
         private final List<Integer> awaited;
 
-        /** Flows whose PUBACK may have been lost with a connection. */
+        /** The topics, by flow number, that may repeat a message because its PUBACK may be lost. */
         private final List<Integer> mayRepeat = new ArrayList<>();
 
         private @Nullable Future<?> timer;

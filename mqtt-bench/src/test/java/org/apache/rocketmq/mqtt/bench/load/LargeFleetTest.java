@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The scenarios devices, idle and wills, with one gateway whose message store and metadata are fakes in memory. */
+/** Runs the scenarios {@code devices}, {@code idle} and {@code wills} against a gateway with fake stores. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LargeFleetTest {
     private final MqttServer gateway = new MqttServer(

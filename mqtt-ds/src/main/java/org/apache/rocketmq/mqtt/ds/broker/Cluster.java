@@ -349,7 +349,7 @@ public final class Cluster implements AutoCloseable {
                 || possible.stream().anyMatch(broker -> broker.capabilities().hasLightQueues());
     }
 
-    /** Like {@link #hasLightQueues}, without the brokers whose index stands still. */
+    /** Whether a broker has light queues and still adds new messages to them. True if no broker is known. */
     public boolean delivers() {
         Collection<Broker> possible = possible();
         return possible.isEmpty() || possible.stream().anyMatch(Broker::delivers);

@@ -93,7 +93,7 @@ public final class QueuePlacement {
         List<String> indexed = new ArrayList<>(usedBuckets);
         List<String> inBuckets = new ArrayList<>();
         for (String queue : queues) {
-            // Also a busy queue whose bucket gets the message anyway: its readers must not find it twice.
+            // A busy queue also uses its bucket if that gets the message, or its readers would find it twice.
             (usedBuckets.contains(LmqNames.bucketOf(queue)) ? inBuckets : indexed).add(queue);
         }
         properties.put(MessageProperties.DISPATCH_LIST, String.join(",", indexed));
