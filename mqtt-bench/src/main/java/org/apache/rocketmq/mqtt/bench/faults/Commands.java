@@ -156,6 +156,8 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
         command.addAll(List.of("-Xms64m", heap, "-XX:+UseSerialGC"));
+        // Many processes on few cores switch often. With small pages, each switch costs many page-table lookups.
+        command.add("-XX:+UseTransparentHugePages");
         boolean isBroker = node.role() == Role.BROKER || node.role() == Role.SLAVE;
         command.addAll(isBroker ? OPTIMIZE_HOTTEST : List.of("-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Dfile.encoding=UTF-8"));

@@ -13,11 +13,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
 
 /**
  * Forwards TCP connections from one address to another, and can cut, silence or slow them. Each direction of a
- * connection has a thread that reads and one that writes. They end with the connection.
+ * connection has a thread that reads and forwards, and one that writes delayed bytes. They end with the connection.
  */
 final class Proxy implements AutoCloseable {
     private static final int CONNECT_MILLIS = 5_000;
@@ -144,22 +145,29 @@ final class Proxy implements AutoCloseable {
 
         private void relay(InputStream in, OutputStream out) {
             BlockingQueue<Chunk> chunks = new LinkedBlockingQueue<>(MOST_CHUNKS);
-            start(() -> read(in, chunks));
-            start(() -> write(chunks, out));
+            AtomicInteger unwritten = new AtomicInteger();
+            start(() -> read(in, out, chunks, unwritten));
+            start(() -> write(chunks, out, unwritten));
         }
 
-        private void read(InputStream in, BlockingQueue<Chunk> chunks) throws InterruptedException {
+        private void read(InputStream in, OutputStream out, BlockingQueue<Chunk> chunks, AtomicInteger unwritten)
+                throws InterruptedException {
             byte[] buffer = new byte[CHUNK_BYTES];
             int count;
             do {
                 awaitSound();
                 count = Math.max(0, read(in, buffer));
                 Condition now = awaitSound();
+                if (count > 0 && now.mode == Mode.FORWARD && unwritten.get() == 0) {
+                    write(out, buffer, count); // on a busy host, waking the other thread would delay each packet
+                    continue;
+                }
                 long due = System.nanoTime();
                 if (now.mode == Mode.SLOW) {
                     Pacer.parkUntil(due + TimeUnit.SECONDS.toNanos(count) / now.bytesPerSecond);
                     due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(now.delayMillis);
                 }
+                unwritten.incrementAndGet();
                 chunks.put(new Chunk(due, Arrays.copyOf(buffer, count)));
             } while (count > 0);
         }
@@ -174,18 +182,24 @@ final class Proxy implements AutoCloseable {
         }
 
         /** Takes all chunks until the last, also when they can no longer be written. */
-        private void write(BlockingQueue<Chunk> chunks, OutputStream out) throws InterruptedException {
+        private void write(BlockingQueue<Chunk> chunks, OutputStream out, AtomicInteger unwritten)
+                throws InterruptedException {
             for (Chunk next = chunks.take(); next.bytes.length > 0; next = chunks.take()) {
                 Pacer.parkUntil(next.dueNanos);
                 awaitSound();
-                try {
-                    out.write(next.bytes);
-                } catch (IOException e) {
-                    end(true);
-                }
+                write(out, next.bytes, next.bytes.length);
+                unwritten.decrementAndGet();
             }
             awaitSound();
             end(false);
+        }
+
+        private void write(OutputStream out, byte[] bytes, int count) {
+            try {
+                out.write(bytes, 0, count);
+            } catch (IOException e) {
+                end(true);
+            }
         }
 
         void end(boolean reset) {
