@@ -16,8 +16,21 @@ final class TrialMain {
 
     private TrialMain() {}
 
-    public static void main(String[] args) throws IOException {
-        Path home = Launch.Arguments.parse("--home", args[0]).folders.home; // loads the classes of the parser too
+    /** Always ends the process, which threads of libraries would keep running. */
+    public static void main(String[] args) {
+        int code = 1;
+        try {
+            run(args[0]);
+            code = 0;
+        } catch (IOException | RuntimeException e) {
+            System.err.println("the trial run failed: " + e);
+        } finally {
+            System.exit(code);
+        }
+    }
+
+    private static void run(String folder) throws IOException {
+        Path home = Launch.Arguments.parse("--home", folder).folders.home; // loads the classes of the parser too
         try (MemoryRocketMq rocketMq = new MemoryRocketMq()) {
             Settings settings = Settings.load(
                     home,
@@ -32,6 +45,5 @@ final class TrialMain {
                 WarmUp.exchange(gateway.mqttAddress(), 10);
             }
         }
-        System.exit(0); // some threads of libraries would keep the process running
     }
 }

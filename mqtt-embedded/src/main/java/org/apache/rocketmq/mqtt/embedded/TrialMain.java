@@ -36,9 +36,16 @@ final class TrialMain {
 
     /** The argument is a new folder for the data. */
     public static void main(String[] args) {
-        EmbeddedRocketMq rocketMq = EmbeddedRocketMq.start(EmbeddedOptions.in(Path.of(args[0])));
-        exchange(rocketMq.brokerAddr());
-        System.exit(0); // some threads of RocketMQ would keep the process running
+        int code = 1;
+        try {
+            exchange(
+                    EmbeddedRocketMq.start(EmbeddedOptions.in(Path.of(args[0]))).brokerAddr());
+            code = 0;
+        } catch (RuntimeException e) {
+            System.err.println("the trial run failed: " + e);
+        } finally {
+            System.exit(code); // some threads of RocketMQ would keep the process running
+        }
     }
 
     /** Returns when all messages were read. */
