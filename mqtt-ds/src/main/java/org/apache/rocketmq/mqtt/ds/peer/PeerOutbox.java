@@ -27,7 +27,8 @@ final class PeerOutbox {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerOutbox.class);
     private static final long PAUSE_MILLIS = 500;
-    private static final long ASK_AGAIN_MILLIS = 10_000;
+    private static final long FIRST_ASK_PAUSE_MILLIS = 250;
+    private static final long LONGEST_ASK_PAUSE_MILLIS = 10_000;
 
     private final String node;
     private final Peers peers;
@@ -78,11 +79,11 @@ final class PeerOutbox {
     /** The gateway may have another version than before: asks whether it takes messages. */
     void linked() {
         takesMessages = false;
-        ask(links.incrementAndGet());
+        ask(links.incrementAndGet(), FIRST_ASK_PAUSE_MILLIS);
     }
 
     /** Repeats the question: the gateway may still be starting. */
-    private void ask(long ofLink) {
+    private void ask(long ofLink, long pauseMillis) {
         if (closed || links.get() != ofLink) {
             return;
         }
@@ -91,7 +92,8 @@ final class PeerOutbox {
                     if (fault == null) {
                         takesMessages = true;
                     } else {
-                        scheduler.after(ASK_AGAIN_MILLIS, () -> ask(ofLink));
+                        long next = Math.min(2 * pauseMillis, LONGEST_ASK_PAUSE_MILLIS);
+                        scheduler.after(pauseMillis, () -> ask(ofLink, next));
                     }
                 });
     }

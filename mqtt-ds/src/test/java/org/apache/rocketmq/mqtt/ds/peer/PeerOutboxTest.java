@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 final class PeerOutboxTest {
 
     private final OneGateway other = new OneGateway();
+    private final DelayedTasks delayed = new DelayedTasks();
     private final List<ArrivalNotice> stored = new ArrayList<>();
     private CompletableFuture<Void> storing = CompletableFuture.completedFuture(null);
 
@@ -72,7 +73,7 @@ final class PeerOutboxTest {
                     stored.addAll(ArrivalNotice.decode(notices));
                     return storing;
                 },
-                new DelayedTasks(),
+                delayed,
                 new PeerOutbox.SentNotices(new CountingMeters()));
     }
 
@@ -100,6 +101,20 @@ final class PeerOutboxTest {
         assertThat(other.withMessages.get(0).notices())
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(notice(2));
+    }
+
+    @Test
+    void asksAGatewayThatIsStillStartingUntilItTakesMessages() {
+        other.isOld = true;
+        PeerOutbox outbox = outbox();
+        delayed.run();
+
+        other.isOld = false;
+        delayed.run();
+        outbox.offer(notice(1));
+
+        assertThat(other.withMessages).hasSize(1);
+        assertThat(delayed.isEmpty()).isTrue();
     }
 
     @Test
