@@ -30,10 +30,11 @@ import org.slf4j.LoggerFactory;
 final class MetaWillStore implements WillStore, UntriedWills {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
-    private static final int PAGE_BYTES = 64 << 10;
+    private static final int PAGE_BYTES = 8 << 10;
     private static final long REPEAT_NANOS = 30_000_000_000L;
 
-    static final int MAX_PUBLISHING = 500;
+    /** More would wait in the queues of the broker and the metadata, before the requests of connected clients. */
+    static final int MAX_PUBLISHING = 100;
 
     /** A will that takes longer may have a topic that cannot be stored, and must not hold the others back. */
     private static final long SLOW_NANOS = 2_000_000_000L;
