@@ -86,6 +86,8 @@ common_options() {
     printf '%s' " -XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=19"
     # With less inlining, that compiler needs a third of the time, which it takes from the clients.
     printf '%s' " -XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000"
+    # Large pages spare page faults and lookups, above all in virtual machines. With this setting, Linux gives them only on request.
+    ! grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled || printf '%s' " -XX:+UseTransparentHugePages"
 }
 
 # run_java CLASSPATH [JVM-OPTION...] CLASS [ARGUMENT...]: runs a short command in place of this shell
