@@ -181,7 +181,7 @@ public final class DataServer implements AutoCloseable {
                 cluster::lightQueueRoom,
                 cluster::onLightQueueUse,
                 buckets,
-                cluster.calls()::queueExists,
+                cluster.calls()::takesRoom,
                 System::nanoTime,
                 meters);
         subscribedQueues = new SubscribedQueues(
@@ -260,7 +260,7 @@ public final class DataServer implements AutoCloseable {
     /** A service that names a light queue creates it, too. */
     private void onArrivalFromService(
             QueueName queue, Broker broker, long position, @Nullable Content content, Source source) {
-        cluster.onLightQueueUse(queue);
+        cluster.onLightQueueUse(queue.value());
         arrivals.onArrival(queue, broker, position, content, source);
     }
 

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -38,12 +40,19 @@ final class BucketsTest {
     /** More than a queue needs to be busy. */
     private static final int MANY = 80;
 
+    /** Each test has its own, since a gateway remembers which ones it uses. */
+    private static final Set<String> BUCKETS_OF_TESTS = ConcurrentHashMap.newKeySet();
+
     private static TestGateways gateways;
     private static Gateway a;
     private static Gateway b;
 
     private final String parent = "t" + UUID.randomUUID().toString().replace("-", "");
-    private final String first = parent + "/0";
+    private final String first = IntStream.iterate(0, number -> number + 1)
+            .mapToObj(number -> parent + "/first/" + number)
+            .filter(topic -> BUCKETS_OF_TESTS.add(bucketOf(topic)))
+            .findFirst()
+            .orElseThrow();
     private final String neighbour = IntStream.iterate(1, number -> number + 1)
             .mapToObj(number -> parent + "/" + number)
             .filter(topic -> bucketOf(topic).equals(bucketOf(first)))
@@ -105,11 +114,26 @@ final class BucketsTest {
     }
 
     @Test
+    void aQuietFilterKeepsTheQueueThatItHas() throws Exception {
+        DefaultMQProducer service = startService();
+        try (Subscriber device = b.subscribe(first)) {
+            done(publish(a, parent + "/without/subscribers", "creates the topic"));
+            service.send(ofService("creates the queue", queueOf(first).value()));
+            awaitPayloads(device, List.of("creates the queue"));
+            long inBuckets = a.meters.count("mqtt_store_bucket_entries");
+
+            done(publish(a, first, "later"));
+
+            awaitPayloads(device, List.of("creates the queue", "later"));
+            assertThat(a.meters.count("mqtt_store_bucket_entries")).isEqualTo(inBuckets);
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+        }
+    }
+
+    @Test
     void aServiceMayNameTheLightQueueOrLeaveItToTheGateways() throws Exception {
-        DefaultMQProducer service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
-        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
-        service.setSendMsgTimeout(30_000);
-        service.start();
+        DefaultMQProducer service = startService();
         try (Subscriber device = b.subscribe(first)) {
             done(publish(a, first, "of a device"));
             service.send(ofService("named", queueOf(first).value()));
@@ -119,6 +143,14 @@ final class BucketsTest {
         } finally {
             SdkClients.inBackground(service::shutdown);
         }
+    }
+
+    private static DefaultMQProducer startService() throws Exception {
+        DefaultMQProducer service = new DefaultMQProducer("backend-service-" + UUID.randomUUID());
+        service.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
+        service.setSendMsgTimeout(30_000);
+        service.start();
+        return service;
     }
 
     private MessageExt ofService(String body, String queues) {

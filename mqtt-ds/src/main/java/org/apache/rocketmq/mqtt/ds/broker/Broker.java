@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,6 +203,12 @@ public final class Broker {
     /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
     boolean delivers() {
         return capabilities().hasLightQueues() && !index.isStalled();
+    }
+
+    /** Whether the master needs a file for each light queue. It drops the entries of one that it cannot open. */
+    public boolean opensFilesForLightQueues() {
+        LightQueueBudget budget = lightQueues.budget;
+        return budget != null && budget.isInFiles() && isRocketMq;
     }
 
     /** Whether the master answers, as far as is known. It may refuse to store messages. */

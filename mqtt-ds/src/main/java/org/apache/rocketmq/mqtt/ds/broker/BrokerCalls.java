@@ -9,6 +9,7 @@ import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.exception.RemotingCommandException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -176,9 +177,18 @@ public final class BrokerCalls {
      * may lack the newest messages.
      */
     public CompletionStage<Long> readableEnd(QueueAddress queue) {
-        Replica server = queue.broker().reachable();
-        return server.isMaster() && queue.broker().capabilities().createsQueuesWhenAsked()
-                ? maxOffsetIfExists(queue).thenApply(end -> end.orElse(0L))
+        return endAt(queue, queue.broker().reachable());
+    }
+
+    /** Like {@link #readableEnd}, at the server that answers {@link #pullLatest}. */
+    public CompletionStage<Long> latestEnd(QueueAddress queue) {
+        return endAt(queue, queue.broker().forPulls());
+    }
+
+    /** The version of a slave is not known. */
+    private CompletionStage<Long> endAt(QueueAddress queue, Replica server) {
+        return !server.isMaster() || queue.broker().capabilities().createsQueuesWhenAsked()
+                ? maxOffsetIfExists(queue, server).thenApply(end -> end.orElse(0L))
                 : maxOffset(queue, server);
     }
 
@@ -199,14 +209,18 @@ public final class BrokerCalls {
 
     /** The offset after the newest message of a queue; empty if the queue does not exist. Does not create it. */
     public CompletionStage<Optional<Long>> maxOffsetIfExists(QueueAddress queue) {
+        return maxOffsetIfExists(queue, queue.broker().master());
+    }
+
+    private CompletionStage<Optional<Long>> maxOffsetIfExists(QueueAddress queue, Replica server) {
         QueryConsumeQueueRequestHeader header = new QueryConsumeQueueRequestHeader();
         header.setTopic(queue.topic());
         header.setQueueId(queue.queueId());
         header.setIndex(0);
         header.setCount(1);
         CompletionStage<RemotingCommand> answer =
-                connections.callMaster(connections.pulls, queue.broker(), RequestCode.QUERY_CONSUME_QUEUE, header);
-        return connections.requireCheckedLog(queue.broker(), answer).thenCompose(response -> {
+                connections.read(server, queue.broker(), RequestCode.QUERY_CONSUME_QUEUE, header);
+        return answer.thenCompose(response -> {
             String remark = String.valueOf(response.getRemark());
             byte[] body = response.getBody();
             if (AsyncRemotingClient.isSuccess(response) && body != null) {
@@ -216,7 +230,7 @@ public final class BrokerCalls {
             }
             if (AsyncRemotingClient.isSuccess(response) || remark.contains("NullPointerException")) {
                 // The queue exists, but its first message has expired. Brokers with RocksDB fail in this case.
-                return maxOffset(queue).thenApply(Optional::of);
+                return maxOffset(queue, server).thenApply(Optional::of);
             }
             if (remark.contains("is not exist")) { // there is no response code for it
                 return CompletableFuture.completedStage(Optional.<Long>empty());
@@ -228,6 +242,14 @@ public final class BrokerCalls {
     /** Whether a queue exists. Does not create it. */
     public CompletionStage<Boolean> queueExists(QueueAddress queue) {
         return maxOffsetIfExists(queue).thenApply(Optional::isPresent);
+    }
+
+    /** Whether a light queue takes room at the master already. RocketMQ 4.9 also counts one that was only read. */
+    public CompletionStage<Boolean> takesRoom(QueueAddress queue) {
+        LightQueueBudget budget = queue.broker().lightQueues.budget;
+        return budget != null && budget.stopsReads()
+                ? queueExists(queue)
+                : endAt(queue, queue.broker().master()).thenApply(end -> end > 0);
     }
 
     /** The offset of the first message stored at or after a time of the broker's clock; near the end if none. */

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
@@ -198,8 +197,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** A message names this light queue, so a broker may create it. Cheap, and harmless if it is repeated. */
-    public void onLightQueueUse(QueueName queue) {
-        budgets.onUse(queue.value());
+    public void onLightQueueUse(String queue) {
+        budgets.onUse(queue);
     }
 
     /** Empty while the broker has enough room for light queues. */

@@ -29,7 +29,12 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
 
     /** Finds the first message at or after the mark; the end of the queue if there is none, 0 if there is no queue. */
     public CompletionStage<Found> run() {
-        return calls.readableEnd(queue).thenCompose(end -> stepBack(end, end, 1));
+        return calls.readableEnd(queue).thenCompose(this::runBefore);
+    }
+
+    /** The same for a queue whose end is known. */
+    public CompletionStage<Found> runBefore(long end) {
+        return stepBack(end, end, 1);
     }
 
     /** @param above offset at or after the mark, or the end */

@@ -16,7 +16,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -102,9 +101,7 @@ public final class SendCalls {
 
     private CompletionStage<Boolean> mayBeDelivered(Broker broker, String lightQueues, long position) {
         Function<Broker, NewLightQueues> ofBroker = newQueuesOf;
-        LightQueueBudget budget = broker.lightQueues.budget;
-        boolean opensFiles = budget != null && budget.isInFiles() && broker.isRocketMq;
-        return ofBroker != null && opensFiles && broker.delivers()
+        return ofBroker != null && broker.opensFilesForLightQueues() && broker.delivers()
                 ? newQueues.computeIfAbsent(broker, ofBroker).await(lightQueues, position)
                 : CompletableFuture.completedStage(!broker.index.isStalled());
     }

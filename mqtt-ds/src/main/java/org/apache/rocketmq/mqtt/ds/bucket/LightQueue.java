@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -34,6 +36,9 @@ public final class LightQueue {
     private final QueueAddress own;
     private final PullListener listener;
     private volatile @Nullable View view;
+
+    /** The end of the own queue when it last answered alone: see {@link Broker#counted}. 0 once a view knows it. */
+    private volatile long endAlone;
 
     /** Sees the answers of the broker, with the offsets that the broker has assigned. */
     @FunctionalInterface
@@ -88,17 +93,22 @@ public final class LightQueue {
     public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
         return ask(
                 () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, holdMillis)),
+                PullResponse::max,
                 merged -> merged.pull(offset, max, holdMillis));
     }
 
     /** The offset of the first entry at or after a log position; the end of the queue if there is none. */
     public CompletionStage<Found> locate(long position) {
-        return ask(() -> new Stored(own).locate(position), merged -> merged.locate(position));
+        return ask(
+                () -> new QueueOffsetSearch(calls, own, position).run(), Found::end, merged -> merged.locate(position));
     }
 
     /** The offset behind the last entry. Only the master is asked: a slave could name one that is too low. */
     public CompletionStage<Long> end() {
-        return ask(() -> endAtMaster(own), merged -> endAtMaster(own).thenCombine(endAtMaster(bucket()), Long::sum));
+        return ask(
+                () -> endAtMaster(own),
+                Long::longValue,
+                merged -> endAtMaster(own).thenCombine(endAtMaster(bucket()), Long::sum));
     }
 
     private CompletionStage<Long> endAtMaster(QueueAddress queue) {
@@ -107,12 +117,19 @@ public final class LightQueue {
 
     /** An answer of the own queue alone counts if the buckets were still unused when it arrived. */
     private <T> CompletionStage<T> ask(
-            Supplier<CompletionStage<T>> ofOwn, Function<MergedQueue, CompletionStage<T>> ofBoth) {
+            Supplier<CompletionStage<T>> ofOwn,
+            ToLongFunction<T> endIn,
+            Function<MergedQueue, CompletionStage<T>> ofBoth) {
         if (!buckets.isUnused()) {
             return askBoth(ofBoth);
         }
-        return ofOwn.get()
-                .thenCompose(answer -> buckets.isUnused() ? CompletableFuture.completedStage(answer) : askBoth(ofBoth));
+        return ofOwn.get().thenCompose(answer -> {
+            if (!buckets.isUnused()) {
+                return askBoth(ofBoth);
+            }
+            endAlone = broker().counted(endIn.applyAsLong(answer));
+            return CompletableFuture.completedStage(answer);
+        });
     }
 
     private <T> CompletionStage<T> askBoth(Function<MergedQueue, CompletionStage<T>> request) {
@@ -121,6 +138,13 @@ public final class LightQueue {
         if (known == null || !known.source.equals(source)) {
             known = new View(source, new MergedQueue(new Stored(own), new Stored(bucket()), this::has));
             view = known;
+        }
+        long alone = endAlone;
+        if (alone != 0 && source.serverId() == MixAll.MASTER_ID) { // a slave may lack entries
+            endAlone = 0;
+            if (alone == broker().counted(Broker.uncounted(alone))) { // of this log generation
+                known.merged.ownHasReached(Broker.uncounted(alone));
+            }
         }
         return request.apply(known.merged).thenApply(answer -> {
             if (!broker().readSource().equals(source)) {
@@ -143,7 +167,7 @@ public final class LightQueue {
         return own.toString();
     }
 
-    /** A queue as the broker has it. */
+    /** A queue as the {@linkplain Broker#readSource source} has it. */
     private final class Stored implements OffsetQueue {
         private final QueueAddress queue;
 
@@ -158,12 +182,12 @@ public final class LightQueue {
 
         @Override
         public CompletionStage<Found> locate(long position) {
-            return new QueueOffsetSearch(calls, queue, position).run();
+            return end().thenCompose(new QueueOffsetSearch(calls, queue, position)::runBefore);
         }
 
         @Override
         public CompletionStage<Long> end() {
-            return calls.readableEnd(queue);
+            return calls.latestEnd(queue);
         }
 
         @Override

@@ -124,33 +124,35 @@ final class MergedQueue implements OffsetQueue {
 
     @Override
     public CompletionStage<Found> locate(long position) {
-        return own.queue
-                .locate(position)
-                .thenCombine(
-                        bucket.queue.locate(position),
-                        (inOwn, inBucket) -> new Found(
-                                inOwn.offset() + inBucket.offset(),
-                                inOwn.end() + inBucket.end(),
-                                Math.max(inOwn.from(), inBucket.from())));
+        return own.queue.locate(position).thenCombine(bucket.queue.locate(position), (inOwn, inBucket) -> {
+            splits.reached(inOwn.end(), inBucket.end());
+            return new Found(
+                    inOwn.offset() + inBucket.offset(),
+                    inOwn.end() + inBucket.end(),
+                    Math.max(inOwn.from(), inBucket.from()));
+        });
+    }
+
+    /** Readers may have offsets up to this end, from the time when the own queue was read alone. */
+    void ownHasReached(long end) {
+        splits.reached(end, 0);
     }
 
     /** A held pull waits only for the part that had the last wanted message. */
     @Override
     public CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
         Split known = splits.find(offset);
-        CompletionStage<Split> split = known == null ? search(offset) : CompletableFuture.completedStage(known);
-        return split.thenCompose(from -> from.offset() < offset
-                ? CompletableFuture.completedStage(shortenedTo(from.offset()))
-                : new Read(offset, from, max).start(holdMillis));
-    }
-
-    /** Returns the end of the queue for an offset behind it. */
-    private CompletionStage<Split> search(long offset) {
-        return own.end()
-                .thenCombine(bucket.end(), Split::new)
-                .thenCompose(end -> end.offset() <= offset
-                        ? CompletableFuture.completedStage(end)
-                        : bisect(offset, Math.max(0, offset - end.bucket()), Math.min(offset, end.own())));
+        if (known != null) {
+            return new Read(offset, known, max).start(holdMillis);
+        }
+        Split earlierEnds = splits.ends();
+        return own.end().thenCombine(bucket.end(), Split::new).thenCompose(end -> {
+            long left = Math.min(offset - earlierEnds.lostAt(end), end.offset());
+            return left < offset
+                    ? CompletableFuture.completedStage(shortenedTo(Math.max(0, left)))
+                    : bisect(offset, Math.max(0, offset - end.bucket()), Math.min(offset, end.own()))
+                            .thenCompose(from -> new Read(offset, from, max).start(holdMillis));
+        });
     }
 
     /** At least {@code low} and at most {@code high} of the entries before the offset are in the own queue. */
@@ -213,7 +215,7 @@ final class MergedQueue implements OffsetQueue {
         private CompletionStage<PullResponse> combine(Page earlier, Page later) {
             Page inOwn = earlier.part == own ? earlier : later;
             Page inBucket = earlier.part == own ? later : earlier;
-            long lost = Math.max(0, from.own() - inOwn.end) + Math.max(0, from.bucket() - inBucket.end);
+            long lost = from.lostAt(new Split(inOwn.end, inBucket.end));
             if (lost > 0) {
                 return CompletableFuture.completedStage(shortenedTo(Math.max(0, requested - lost)));
             }

@@ -13,35 +13,45 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Decides for each light queue of a message whether its entry goes to the queue itself or to its bucket. Readers merge
- * the two, so each gateway decides alone, and may decide otherwise for the next message. Thread-safe.
+ * the two, so each gateway decides alone, and may decide otherwise for the next message.
+ *
+ * <p>No bucket is created for a queue that exists: a broker that was filled without buckets may have no room for both.
+ * Thread-safe.
  */
 public final class QueuePlacement {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueuePlacement.class);
-    private static final int MOST_BUSY = 20_000;
+    private static final int MOST_OWN = 100_000;
 
     private final Supplier<LightQueueRoom> room;
-    private final Consumer<QueueName> onUse;
+    private final Consumer<String> onUse;
     private final BucketUse buckets;
     private final Function<QueueAddress, CompletionStage<Boolean>> exists;
     private final LongSupplier nanoClock;
     private final Meters.Counter entries;
     private final BusyQueues busy = new BusyQueues();
 
-    /** Queues that were busy, and that their broker has or may create. */
+    /** Queues that get their entries themselves. Their broker has them, or may create them. */
     private final Set<QueueAddress> ownQueues = ConcurrentHashMap.newKeySet();
+
+    /** Buckets that were needed for a queue that does not exist. Only these are used. */
+    private final Set<QueueAddress> allowedBuckets = ConcurrentHashMap.newKeySet();
 
     /**
      * @param onUse learns of each queue or bucket that a broker may now create
@@ -49,7 +59,7 @@ public final class QueuePlacement {
      */
     public QueuePlacement(
             Supplier<LightQueueRoom> room,
-            Consumer<QueueName> onUse,
+            Consumer<String> onUse,
             BucketUse buckets,
             Function<QueueAddress, CompletionStage<Boolean>> exists,
             LongSupplier nanoClock,
@@ -67,16 +77,63 @@ public final class QueuePlacement {
         return room.get() != LightQueueRoom.AMPLE && !buckets.mayWrite() && buckets.begin();
     }
 
-    /** Replaces light queues by their buckets in the properties of a message, unless an earlier attempt has. */
+    /** Whether a message needs no {@link #prepare}. */
+    public boolean isPrepared(Broker broker, Map<String, String> properties) {
+        return undecided(broker, properties).isEmpty();
+    }
+
+    /** Asks the broker whether it has the queues whose buckets are not yet in use. Fails only with RETRY. */
+    public CompletionStage<Void> prepare(Broker broker, Map<String, String> properties) {
+        return Stages.all(
+                        undecided(broker, properties).stream().map(this::decide).toList())
+                .exceptionally(fault -> {
+                    throw new GatewayException(Category.RETRY, broker + ": " + GatewayException.plainText(fault));
+                });
+    }
+
+    private List<QueueAddress> undecided(Broker broker, Map<String, String> properties) {
+        String named = buckets.mayWrite() ? unplaced(properties) : null;
+        if (named == null || room.get() == LightQueueRoom.AMPLE) {
+            return List.of();
+        }
+        return Stream.of(named.split(",", -1))
+                .filter(name -> !LmqNames.isOfNode(name))
+                .map(name -> QueueAddress.ofLightQueue(broker, name))
+                .filter(queue -> !ownQueues.contains(queue) && !allowedBuckets.contains(bucketOf(queue)))
+                .toList();
+    }
+
+    private CompletionStage<Void> decide(QueueAddress queue) {
+        return exists.apply(queue).thenAccept(isThere -> {
+            if (isThere) {
+                keep(queue);
+            } else {
+                allowedBuckets.add(bucketOf(queue));
+            }
+        });
+    }
+
+    private static QueueAddress bucketOf(QueueAddress queue) {
+        return QueueAddress.ofLightQueue(queue.broker(), LmqNames.bucketOf(queue.topic()));
+    }
+
+    /** The light queues of a message; null if it has none, or an earlier attempt has chosen buckets. */
+    private static @Nullable String unplaced(Map<String, String> properties) {
+        return properties.containsKey(MessageProperties.IN_BUCKETS)
+                ? null
+                : properties.get(MessageProperties.DISPATCH_LIST);
+    }
+
+    /** Replaces light queues by their buckets in the properties of a {@linkplain #isPrepared prepared} message. */
     public void place(Broker broker, Map<String, String> properties) {
-        String named = properties.get(MessageProperties.DISPATCH_LIST);
-        if (named == null || properties.containsKey(MessageProperties.IN_BUCKETS)) {
+        String named = unplaced(properties);
+        if (named == null) {
             return;
         }
-        List<String> queues = List.of(named.split(",", -1));
+        List<String> queues = named.indexOf(',') < 0 ? List.of(named) : List.of(named.split(",", -1));
         LightQueueRoom now = buckets.mayWrite() ? room.get() : LightQueueRoom.AMPLE;
         for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
-            onUse.accept(new QueueName(indexed));
+            onUse.accept(indexed);
         }
     }
 
@@ -86,6 +143,7 @@ public final class QueuePlacement {
         Set<String> usedBuckets = queues.stream()
                 .filter(queue -> !LmqNames.isOfNode(queue) && !keepsOwn(QueueAddress.ofLightQueue(broker, queue), now))
                 .map(LmqNames::bucketOf)
+                .filter(bucket -> allowedBuckets.contains(QueueAddress.ofLightQueue(broker, bucket)))
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         if (usedBuckets.isEmpty()) {
             return queues;
@@ -124,8 +182,8 @@ public final class QueuePlacement {
     }
 
     private void keep(QueueAddress queue) {
-        if (ownQueues.size() >= MOST_BUSY) {
-            ownQueues.clear(); // those that are still busy return
+        if (ownQueues.size() >= MOST_OWN) {
+            ownQueues.clear(); // those that are still needed return
         }
         ownQueues.add(queue);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers for recently read offsets of a {@link MergedQueue} where they are in its two parts, which saves the search.
- * Guarded by this.
+ * For other offsets, the ends of the parts show whether one was deleted since. Guarded by this.
  */
 final class Splits {
 
@@ -20,10 +20,19 @@ final class Splits {
     /** Where the queue is read for all subscribers. Those that catch up do not displace it. */
     private @Nullable Page furthest;
 
+    private Split ends = Split.START;
+
     /** An offset of the merged queue: so many entries of each part are before it. */
     record Split(long own, long bucket) {
+        static final Split START = new Split(0, 0);
+
         long offset() {
             return own + bucket;
+        }
+
+        /** How many of the entries before this split are gone if the parts have these ends. */
+        long lostAt(Split ends) {
+            return Math.max(0, own - ends.own) + Math.max(0, bucket - ends.bucket);
         }
     }
 
@@ -64,7 +73,17 @@ final class Splits {
         return found;
     }
 
+    /** The parts have had at least so many entries. The two may be of different moments, so they are no offset. */
+    synchronized void reached(long own, long bucket) {
+        ends = new Split(Math.max(own, ends.own), Math.max(bucket, ends.bucket));
+    }
+
+    synchronized Split ends() {
+        return ends;
+    }
+
     synchronized void clear() {
+        ends = Split.START;
         furthest = null;
         recent.clear();
     }

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -163,17 +162,30 @@ final class BurstWriter {
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
-        return senders.submit(content, reference).handle((stored, fault) -> {
-            if (fault == null) {
-                List<Long> positions =
-                        messages.stream().map(Unlisted::positionToRestore).toList();
-                storedReferences.add(content, positions, stored, reference.body.length);
-                referred(reference, stored, messages);
-            } else {
-                LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
-                notReferred(broker, reference, queues, messages);
+        return senders.submit(content, reference)
+                .thenCompose(this::requireEntries)
+                .handle((stored, fault) -> {
+                    if (fault == null) {
+                        List<Long> positions = messages.stream()
+                                .map(Unlisted::positionToRestore)
+                                .toList();
+                        storedReferences.add(content, positions, stored, reference.body.length);
+                        referred(reference, stored, messages);
+                    } else {
+                        LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
+                        notReferred(broker, reference, queues, messages);
+                    }
+                    return null;
+                });
+    }
+
+    /** A reference that a search has found counts only if all its queues have it. */
+    private CompletionStage<Stored> requireEntries(Stored reference) {
+        return senders.dropped().queuesWithout(reference).thenApply(lacking -> {
+            if (!lacking.isEmpty()) {
+                throw new GatewayException(Category.RETRY, reference.broker() + " has dropped it from " + lacking);
             }
-            return null;
+            return reference;
         });
     }
 
@@ -261,26 +273,35 @@ final class BurstWriter {
                     String id = found.map(Reference::idIn).orElse(null);
                     return id == null
                             ? CompletableFuture.completedStage(null)
-                            : isReferenced(id, stored)
-                                    .thenCompose(is ->
-                                            is ? CompletableFuture.completedStage(null) : copy(publication, true));
+                            : findReference(id, stored.broker())
+                                    .thenCompose(reference -> reference.isEmpty()
+                                            ? copy(publication, true)
+                                            : addWhereReferenceLacks(publication, stored, reference.get()));
                 });
     }
 
-    private CompletionStage<Boolean> isReferenced(String id, Stored message) {
+    private CompletionStage<Optional<Stored>> findReference(String id, Broker broker) {
         SendContext context = senders.context();
-        Broker broker = message.broker();
         String topic = Reference.topicOf(id);
         String key = Reference.keyOf(id);
         return context.topics()
                 .resolve(topic)
-                .thenCompose(queues ->
-                        context.duplicates().find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key))
-                .thenCompose(found -> found.isEmpty()
-                        ? CompletableFuture.completedStage(Optional.<MessageExt>empty())
-                        : context.calls().messageAt(broker, found.get().position()))
+                .thenCompose(queues -> context.duplicates()
+                        .find(queues, Map.of(broker, Optional.empty()), topic, key.hashCode(), key));
+    }
+
+    private CompletionStage<Void> addWhereReferenceLacks(Publication publication, Stored message, Stored reference) {
+        return senders.context()
+                .calls()
+                .messageAt(reference.broker(), reference.position())
                 .thenApply(found -> found.map(Reference::decode)
-                        .filter(reference -> reference.numberOf(Broker.uncounted(message.position())) >= 0)
-                        .isPresent());
+                        .filter(content -> content.numberOf(Broker.uncounted(message.position())) >= 0)
+                        .isPresent())
+                .thenCompose(isReferenced -> isReferenced
+                        ? senders.dropped()
+                                .queuesWithout(reference)
+                                .thenCompose(
+                                        lacking -> senders.replaceEntries(publication, publication.original(), lacking))
+                        : copy(publication, true));
     }
 }

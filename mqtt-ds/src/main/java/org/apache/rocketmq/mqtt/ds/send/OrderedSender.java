@@ -122,7 +122,7 @@ final class OrderedSender {
 
     /** The oldest message, and the ones behind it that may be in flight with it. */
     private synchronized List<Outgoing> together(Outgoing oldest, @Nullable QueueAddress home) {
-        if (waiting.size() == 1 || !attempts.canLead(oldest, home)) {
+        if (waiting.size() == 1 || home == null || !attempts.canLead(oldest, home)) {
             return List.of(oldest);
         }
         List<Outgoing> together = new ArrayList<>();
@@ -133,7 +133,7 @@ final class OrderedSender {
             if (each != oldest
                     && !(fits
                             && each.needsLightQueues() == oldest.needsLightQueues()
-                            && each.canFollow(context.pauses()))) {
+                            && attempts.canFollow(each, home))) {
                 break;
             }
             together.add(each);

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.bucket.QueuePlacement;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Search;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
@@ -64,8 +65,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
      * Whether other messages of the same kind can be in flight together with this one: in one batch if they have no
      * light queues, and otherwise if the broker handles one request after the other.
      */
-    boolean canLead(Outgoing message, @Nullable QueueAddress home) {
-        if (home == null || !message.canFollow(context.pauses())) {
+    boolean canLead(Outgoing message, QueueAddress home) {
+        if (!canFollow(message, home)) {
             return false;
         }
         return message.needsLightQueues()
@@ -74,6 +75,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                         && context.topics().hasLightQueues(key.parent())
                         && !context.placement().mustWait()
                 : takesBatches(home);
+    }
+
+    /** Whether the message can be sent without a request before it. */
+    boolean canFollow(Outgoing message, QueueAddress home) {
+        return message.canFollow(context.pauses()) && context.placement().isPrepared(home.broker(), message.properties);
     }
 
     private boolean takesBatches(QueueAddress home) {
@@ -147,7 +153,16 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     }
 
     private CompletionStage<Stored> sendAlone(Outgoing message, QueueAddress home) {
-        if (message.isLate()) { // the search took too long
+        QueuePlacement placement = context.placement();
+        return placement.isPrepared(home.broker(), message.properties)
+                ? sendIfAllowed(message, home)
+                : placement
+                        .prepare(home.broker(), message.properties)
+                        .thenCompose(prepared -> sendIfAllowed(message, home));
+    }
+
+    private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {
+        if (message.isLate()) { // the requests before it took too long
             return CompletableFuture.failedStage(late());
         }
         if (message.keyToFind(context.pauses()) != null) {

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -23,6 +25,8 @@ import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.apache.rocketmq.mqtt.ds.send.Publication.Send;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
 record Senders(
@@ -31,6 +35,8 @@ record Senders(
         Cluster cluster,
         ArrivalListener arrivals,
         UnconfirmedMessages unconfirmed) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Senders.class);
 
     /** Bytes of a message that subscribers get from memory. Larger ones are read when a subscriber can take them. */
     private static final int MAX_IN_MEMORY = 64 << 10;
@@ -54,12 +60,16 @@ record Senders(
     /** A copy of a message that only the given light queues contain. */
     Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
         return prepare(
-                new OrderedSender.Key(settings.dispatchTopic(), message.topic(), message.publisher()),
+                senderOfCopies(message),
                 MessageCodec.encode(message),
                 queues,
                 deduplication == null
                         ? null
                         : deduplication.withKey(DispatchLists.keyOfCopy(deduplication.key(), queues)));
+    }
+
+    private OrderedSender.Key senderOfCopies(Message message) {
+        return new OrderedSender.Key(settings.dispatchTopic(), message.topic(), message.publisher());
     }
 
     /** @param deduplication has the unique key of the message */
@@ -114,6 +124,45 @@ record Senders(
 
     /** Stores and announces one RocketMQ message for a publication. */
     CompletionStage<Stored> store(Publication publication, Send send) {
+        CompletionStage<Stored> announced = storeAndAnnounce(publication, send);
+        if (send.outgoing().key == null || send.queues().isEmpty()) {
+            return announced;
+        }
+        return announced.thenCompose(stored -> DroppedEntries.arePossible(stored)
+                ? dropped()
+                        .queuesWithout(stored)
+                        .thenCompose(lacking -> replaceEntries(publication, send, lacking))
+                        .thenApply(done -> stored)
+                : announced);
+    }
+
+    DroppedEntries dropped() {
+        return new DroppedEntries(context.calls());
+    }
+
+    /**
+     * Stores a copy for those queues of a message whose entries the broker has dropped. Its key does not name them, since
+     * the subscriptions may have changed when the message is repeated again.
+     */
+    CompletionStage<Void> replaceEntries(Publication publication, Send send, Set<String> lacking) {
+        List<QueueName> queues = send.queues().stream()
+                .filter(queue -> lacking.contains(queue.value()))
+                .toList();
+        if (queues.isEmpty()) {
+            return CompletableFuture.completedStage(null);
+        }
+        Message message = publication.message();
+        Outgoing found = send.outgoing();
+        LOG.warn("topic={} a broker has dropped the message from {}, which get a copy", message.topic(), queues);
+        Once once = new Once(found.key + "/dropped", true, found.permit);
+        Send copy = prepare(senderOfCopies(message), MessageCodec.encode(message), queues, once);
+        if (!found.needsSlave()) {
+            copy.outgoing().allowWithoutSlave();
+        }
+        return store(publication, copy).thenApply(stored -> null);
+    }
+
+    private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send) {
         if (!send.queues().isEmpty()) {
             unconfirmed.addTo(send.outgoing(), publication.message().publisher());
         }

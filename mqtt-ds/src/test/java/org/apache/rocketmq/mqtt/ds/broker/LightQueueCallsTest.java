@@ -9,10 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -42,6 +49,7 @@ final class LightQueueCallsTest {
             broker -> CompletableFuture.completedStage(null),
             Brokers.unavailable(),
             new CountingMeters()));
+    private final AtomicLong nanos = new AtomicLong();
     private final Broker broker = new Broker("broker-a", master.address(), null);
 
     @BeforeEach
@@ -107,6 +115,79 @@ final class LightQueueCallsTest {
         assertThat(done(new QueueOffsetSearch(calls, queue, 100).run()).isAtEnd())
                 .isTrue();
         assertThat(master.asked()).containsExactly(RequestCode.QUERY_CONSUME_QUEUE);
+    }
+
+    @Test
+    void doesNotCreateAMissingQueueAtASlave() throws Exception {
+        Brokers.leaveOut(broker);
+        lacksQueues(slave);
+        QueueAddress queue = QueueAddress.ofLightQueue(broker, QUEUE);
+
+        assertThat(done(calls.readableEnd(queue))).isZero();
+        assertThat(slave.asked()).containsExactly(RequestCode.QUERY_CONSUME_QUEUE);
+
+        slave.queuesEndAt(7)
+                .answers(
+                        RequestCode.QUERY_CONSUME_QUEUE,
+                        request -> ScriptedServer.code(ResponseCode.SUCCESS, "Index 0 of 0@%LMQ%a%b is not exist!"));
+        assertThat(done(calls.readableEnd(queue)))
+                .as("its first message has expired")
+                .isEqualTo(7);
+        assertThat(master.asked()).isEmpty();
+    }
+
+    @Test
+    void asksForTheEndsOfAQueueAndItsBucketWhereItPullsThem() throws Exception {
+        Brokers.leaveOut(broker);
+        broker.replicas.refused(new Replica(1, slave.address()));
+        master.hasEmptyQueues();
+        lacksQueues(slave);
+        LightQueue queue = lightQueue();
+        doubtThatBucketsAreUnused();
+
+        assertThat(done(queue.locate(100)).isAtEnd()).isTrue();
+        assertThat(done(queue.pull(0, 1, 1)).outcome()).isEqualTo(PullResponse.Outcome.NOTHING_NEW);
+
+        assertThat(master.asked()).contains(RequestCode.GET_MAX_OFFSET, RequestCode.PULL_MESSAGE);
+        assertThat(slave.asked()).isEmpty();
+    }
+
+    @Test
+    void noticesThatAQueueWasDeletedSinceItWasReadWithoutItsBucket() throws Exception {
+        master.hasEmptyQueues().queuesEndAt(2);
+        LightQueue queue = lightQueue();
+        assertThat(done(queue.locate(0)).end()).isEqualTo(2);
+        doubtThatBucketsAreUnused();
+        master.answers(
+                RequestCode.GET_MAX_OFFSET,
+                request -> ScriptedServer.withFields(
+                        ResponseCode.SUCCESS,
+                        Map.of("offset", QUEUE.equals(request.getExtFields().get("topic")) ? "0" : "2")));
+        master.asked().clear();
+
+        PullResponse pulled = done(queue.pull(2, 1, 0));
+
+        assertThat(pulled.outcome()).isEqualTo(PullResponse.Outcome.OFFSET_MOVED);
+        assertThat(pulled.next()).isZero();
+        assertThat(master.asked()).doesNotContain(RequestCode.PULL_MESSAGE);
+    }
+
+    private LightQueue lightQueue() {
+        BucketUse buckets =
+                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), () -> true, new DelayedTasks(), nanos::get);
+        buckets.poll();
+        return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
+    }
+
+    private void doubtThatBucketsAreUnused() {
+        nanos.addAndGet(SECONDS.toNanos(60));
+    }
+
+    private static void lacksQueues(ScriptedServer server) {
+        server.queuesEndAt(0)
+                .answers(
+                        RequestCode.QUERY_CONSUME_QUEUE,
+                        request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "0@" + QUEUE + " is not exist!"));
     }
 
     /** The response of RocketMQ 5.5.0 with timerWheelEnable=false. Its text depends on the Java version. */

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -36,6 +35,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The budget of light queues and the index of a scripted broker. */
 final class LightQueueWatchTest {
@@ -71,7 +72,7 @@ final class LightQueueWatchTest {
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.AMPLE);
 
         use(cluster, 0, 10_000);
-        IntStream.range(0, LmqNames.BUCKETS).forEach(i -> cluster.onLightQueueUse(new QueueName(LmqNames.BUCKET + i)));
+        IntStream.range(0, LmqNames.BUCKETS).forEach(i -> cluster.onLightQueueUse(LmqNames.BUCKET + i));
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
         assertThat(meters.gauge("mqtt_light_queues_used")).isBetween(13_000L, 15_000L);
         assertThat(meters.gauge("mqtt_light_queues_budget")).isEqualTo(15_000);
@@ -123,6 +124,21 @@ final class LightQueueWatchTest {
         use(cluster, 0, 1_000);
 
         assertThat(cluster.lightQueueRoom()).isEqualTo(LightQueueRoom.SCARCE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"V4_9_7, true", "V5_3_3, false"})
+    void aQueueThatWasOnlyReadTakesRoomOnlyAtRocketMq4(String version, boolean takesRoom) throws Exception {
+        brokerIs(version, "");
+        server.answers(
+                RequestCode.QUERY_CONSUME_QUEUE,
+                request -> ScriptedServer.code(ResponseCode.SUCCESS, "Index 0 of 0@%LMQ%a is not exist!"));
+        Cluster cluster = gateway();
+        QueueAddress queue = QueueAddress.ofLightQueue(broker(cluster), "%LMQ%a");
+
+        assertThat(done(cluster.calls().takesRoom(queue))).isEqualTo(takesRoom);
+        server.queuesEndAt(1);
+        assertThat(done(cluster.calls().takesRoom(queue))).isTrue();
     }
 
     @Test
@@ -255,7 +271,7 @@ final class LightQueueWatchTest {
     }
 
     private static void use(Cluster cluster, int from, int to) {
-        IntStream.range(from, to).forEach(i -> cluster.onLightQueueUse(new QueueName("%LMQ%dev%" + i + "%cmd%")));
+        IntStream.range(from, to).forEach(i -> cluster.onLightQueueUse("%LMQ%dev%" + i + "%cmd%"));
     }
 
     private static CompletableFuture<SendResponse> send(Cluster cluster, String lightQueues) {

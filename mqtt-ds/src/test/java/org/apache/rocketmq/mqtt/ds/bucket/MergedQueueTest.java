@@ -165,6 +165,26 @@ final class MergedQueueTest {
         assertThat(readAll(queue, 2)).isEqualTo(log.subList(4, 7));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bb", "oo"})
+    void reportsThatALocatedOffsetHasChangedWhenThePartWithoutNewEntriesWasDeleted(String later) {
+        store("oobb");
+        MergedQueue queue = merged();
+        long offset = locate(queue, 4 * MESSAGE_BYTES);
+        (later.equals("bb") ? own : bucket).entries.clear();
+        store(later);
+
+        PullResponse pulled = pull(queue, offset, 10, 0);
+
+        assertThat(pulled.outcome()).isEqualTo(Outcome.OFFSET_MOVED);
+        assertThat(pulled.next()).isLessThan(offset);
+        assertThat(readAll(queue, locate(queue, 4 * MESSAGE_BYTES))).isEqualTo(log.subList(4, 6));
+    }
+
+    private static long locate(MergedQueue queue, long position) {
+        return queue.locate(position).toCompletableFuture().join().offset();
+    }
+
     private MergedQueue merged() {
         return new MergedQueue(own, bucket, entry -> true);
     }

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -16,10 +17,13 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class QueuePlacementTest {
 
@@ -34,14 +38,10 @@ final class QueuePlacementTest {
     private LightQueueRoom room = LightQueueRoom.SCARCE;
     private boolean allRead = true;
     private long nanos;
+    private int requests;
     private final BucketUse sender = gateway();
-    private final QueuePlacement placement = new QueuePlacement(
-            () -> room,
-            queue -> used.add(queue.value()),
-            sender,
-            queue -> CompletableFuture.completedStage(existing.contains(queue.topic())),
-            () -> nanos,
-            new CountingMeters());
+    private final QueuePlacement placement =
+            new QueuePlacement(() -> room, used::add, sender, this::exists, () -> nanos, new CountingMeters());
 
     @Test
     void usesOwnQueuesWhileThereIsRoomOrAGatewayCannotReadBuckets() {
@@ -52,6 +52,32 @@ final class QueuePlacementTest {
         assertThat(placement.mustWait()).isFalse();
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(gateway().isUnused()).isTrue();
+        assertThat(requests).isZero();
+    }
+
+    /** The room is only estimated, so a broker may be almost full while it counts as scarce. */
+    @ParameterizedTest
+    @EnumSource(names = {"SCARCE", "NONE"})
+    void createsNoBucketForAFleetThatHasItsQueues(LightQueueRoom estimated) {
+        room = estimated;
+        begin();
+        IntStream.range(0, 17_500).forEach(number -> existing.add("%LMQ%dev%" + number + "%cmd%"));
+
+        existing.forEach(this::indexed);
+        existing.forEach(this::indexed);
+
+        assertThat(used.equals(existing))
+                .as("only the existing queues are used")
+                .isTrue();
+        assertThat(requests).isEqualTo(existing.size());
+        assertThat(indexed("%LMQ%new")).isEqualTo(LmqNames.bucketOf("%LMQ%new"));
+    }
+
+    @Test
+    void asksOnceForEachBucketOfANewFleet() {
+        begin();
+        IntStream.range(0, 10_000).forEach(number -> indexed("%LMQ%dev%" + number + "%cmd%"));
+        assertThat(used).allMatch(queue -> queue.startsWith(LmqNames.BUCKET)).hasSize(requests);
     }
 
     @Test
@@ -94,6 +120,7 @@ final class QueuePlacementTest {
     void withoutRoomABusyQueueKeepsOnlyAnOwnOneThatExists() {
         begin();
         room = LightQueueRoom.NONE;
+        assertThat(indexed(BUSY)).isEqualTo(LmqNames.bucketOf(BUSY));
         existing.add(BUSY);
         for (int i = 0; i < BusyQueues.MESSAGES; i++) {
             assertThat(indexed(BUSY + "," + QUIET)).contains(LmqNames.bucketOf(QUIET));
@@ -140,6 +167,11 @@ final class QueuePlacementTest {
         delayed.run();
     }
 
+    private CompletionStage<Boolean> exists(QueueAddress queue) {
+        requests++;
+        return CompletableFuture.completedStage(existing.contains(queue.topic()));
+    }
+
     private BucketUse gateway() {
         BucketUse use = new BucketUse(metadata, () -> allRead, delayed, () -> nanos);
         use.poll();
@@ -152,6 +184,8 @@ final class QueuePlacementTest {
 
     private Map<String, String> placed(String queues) {
         Map<String, String> properties = new HashMap<>(Map.of(MessageProperties.DISPATCH_LIST, queues));
+        placement.prepare(broker, properties).toCompletableFuture().join();
+        assertThat(placement.isPrepared(broker, properties)).isTrue();
         placement.place(broker, properties);
         return properties;
     }
