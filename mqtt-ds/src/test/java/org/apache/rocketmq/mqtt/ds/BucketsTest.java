@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -91,6 +92,39 @@ final class BucketsTest {
             assertThat(done(inspector.latest(queueOf(neighbour), 10)))
                     .extracting(entry -> entry.message().payload().utf8())
                     .containsExactly("4", "2");
+        }
+    }
+
+    @Test
+    void countsAFewWaitingMessagesBehindManyOfNeighbours() throws Exception {
+        List<Subscriber> devices = new ArrayList<>();
+        try {
+            List<String> others = IntStream.iterate(1, number -> number + 1)
+                    .mapToObj(number -> parent + "/" + number)
+                    .filter(topic -> bucketOf(topic).equals(bucketOf(first)))
+                    .limit(15)
+                    .toList();
+            for (String topic : others) {
+                devices.add(b.subscribe(topic));
+            }
+            Subscriber device = b.subscribe(first);
+            devices.add(device);
+            StartPoint before = done(b.server.queues().startPoint(new TopicFilter(first)));
+            for (int round = 0; round < 25; round++) { // too few to make a queue busy
+                done(Stages.all(
+                        others.stream().map(topic -> publish(a, topic, "x")).toList()));
+            }
+            done(publish(a, first, "1"));
+            done(publish(a, first, "2"));
+            awaitPayloads(device, List.of("1", "2"));
+
+            await().untilAsserted(() -> {
+                StoredQueues.Waiting waiting = done(a.server.inspector().waiting(queueOf(first), before));
+                assertThat(waiting.messages()).isEqualTo(2);
+                assertThat(waiting.isComplete()).isTrue();
+            });
+        } finally {
+            devices.forEach(Subscriber::close);
         }
     }
 

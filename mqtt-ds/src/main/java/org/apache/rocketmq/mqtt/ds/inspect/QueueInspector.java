@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
  * that is a {@link Reference} has several messages, and one in a bucket may have none of this queue: up to 256 entries are
- * counted, and more are estimated from samples. Any thread.
+ * counted, with buckets up to 2,048, and more are estimated from samples. Any thread.
  */
 public record QueueInspector(Cluster cluster, BucketUse buckets) implements StoredQueues {
 
@@ -43,7 +43,7 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
     private static final int PULLED_IN_SEARCH = 16;
     private static final int SAMPLES = 8;
 
-    /** Entries in which the latest messages of a queue are looked for, if others share its bucket. */
+    /** Entries in which the messages of a queue are looked for, if others share its bucket. */
     private static final int SEARCHED_IN_BUCKET = 2_048;
 
     private static final int SAMPLE_SIZE = 32;
@@ -104,10 +104,15 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
     /** Counts the messages between two log positions, which are in so many entries, and in a part of the next. */
     private CompletionStage<Waiting> count(LightQueue queue, long offset, long entries, long from, long end) {
         long each = Math.max(SAMPLE_SIZE, (entries + SAMPLES - 1) / SAMPLES);
+        boolean isShared = queue.mayHaveEntriesOfOthers();
+        long read = isShared && entries <= SEARCHED_IN_BUCKET ? each : SAMPLE_SIZE;
         CompletionStage<Waiting> all = CompletableFuture.completedStage(Waiting.NONE);
         for (long first = 0; first < entries; first += each) {
             all = all.thenCombine(
-                    sample(queue, offset + first, Math.min(each, entries - first), from, end), Waiting::plus);
+                    sample(queue, offset + first, Math.min(each, entries - first), read, from, end), Waiting::plus);
+        }
+        if (isShared && read < each) { // samples easily miss the few messages of one device
+            all = all.thenApply(estimate -> estimate.messages() == 0 ? Waiting.UNKNOWN : estimate);
         }
         return end == Long.MAX_VALUE
                 ? all
@@ -124,8 +129,9 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
     }
 
     /** Reads the first of some entries, and takes the others to have as many messages. */
-    private CompletionStage<Waiting> sample(LightQueue queue, long offset, long entries, long from, long end) {
-        return countIn(queue, offset, (int) Math.min(entries, SAMPLE_SIZE), from, end)
+    private CompletionStage<Waiting> sample(
+            LightQueue queue, long offset, long entries, long most, long from, long end) {
+        return countIn(queue, offset, (int) Math.min(entries, most), from, end)
                 .thenApply(read -> new Waiting(
                         read.entries() == 0 ? entries : read.messages() * entries / read.entries(),
                         read.firstAtMillis()));
