@@ -187,10 +187,11 @@ final class LightQueueBudgets {
         if (broker.lightQueues.hasReachedQuota()) {
             return Optional.of(new BrokerProblem(broker.name(), broker.address(), Cause.LIGHT_QUEUE_QUOTA, ""));
         }
-        return LightQueueRoom.isRunningOut(usedAt(broker), budgetOf(broker))
-                ? Optional.of(new BrokerProblem(
-                        broker.name(), broker.address(), Cause.FEW_LIGHT_QUEUES, budget.describe(maxInFiles)))
-                : Optional.empty();
+        if (!LightQueueRoom.isRunningOut(usedAt(broker), budgetOf(broker))) {
+            return Optional.empty();
+        }
+        String detail = budget.describe(maxInFiles) + "; " + LightQueueRoom.outlook(usedAt(broker), budgetOf(broker));
+        return Optional.of(new BrokerProblem(broker.name(), broker.address(), Cause.FEW_LIGHT_QUEUES, detail));
     }
 
     /** To be called regularly: other gateways and services create queues too. */

@@ -35,7 +35,9 @@ final class LightQueueAdvice {
             return Row.passed(ROOM, limit + needs + where);
         }
         String detail = count.get() + " in use, " + limit + needs;
-        return LightQueueRoom.isRunningOut(count.get(), queues) ? Row.advice(ROOM, detail) : Row.passed(ROOM, detail);
+        return LightQueueRoom.isRunningOut(count.get(), queues)
+                ? Row.advice(ROOM, detail + "; " + LightQueueRoom.outlook(count.get(), queues))
+                : Row.passed(ROOM, detail);
     }
 
     /** Empty unless the broker has its light queues in files, and its release can keep them in RocksDB instead. */

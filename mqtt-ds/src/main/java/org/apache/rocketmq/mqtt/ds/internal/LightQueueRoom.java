@@ -19,6 +19,13 @@ public enum LightQueueRoom {
         return free <= LmqNames.BUCKETS ? NONE : free <= LmqNames.BUCKETS + RESERVE ? SCARCE : AMPLE;
     }
 
+    /** For the warning: why a budget that looks half empty is nearly used up. */
+    public static String outlook(long used, long budget) {
+        return of(budget - used) == AMPLE
+                ? "quiet filters will share buckets when only " + (LmqNames.BUCKETS + RESERVE) + " are free"
+                : "quiet filters share buckets now";
+    }
+
     /** Whether operators are warned: a quarter more queues would make the room scarce. */
     public static boolean isRunningOut(long used, long budget) {
         return of(budget - used - used / 4) != AMPLE;

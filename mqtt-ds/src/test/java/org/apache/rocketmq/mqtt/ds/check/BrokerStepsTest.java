@@ -96,6 +96,8 @@ final class BrokerStepsTest {
     @CsvSource({
         "storeType=default, 7000, ok, 7000 in use",
         "storeType=default, 7200, advice, maxFileLightQueues=15000",
+        "storeType=default, 7200, advice, will share buckets when only 6096 are free",
+        "storeType=default, 9000, advice, share buckets now",
         "storeType=default, , ok, mqtt_light_queues_used",
         "combineCQUseRocksdbForLmq=true, 7200, advice, in files",
         "storeType=defaultRocksDB, 900000, ok, without a limit",
