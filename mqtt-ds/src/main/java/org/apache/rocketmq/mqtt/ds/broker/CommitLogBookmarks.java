@@ -44,8 +44,15 @@ record CommitLogBookmarks(String broker) {
                 .toList();
     }
 
-    String generationKey() {
-        return key(GENERATION);
+    /** The bookmarks that must be unchanged for a write: the generation, and the master if it is known. */
+    Map<String, Long> expected(@Nullable CommitLogState stored) {
+        if (stored == null || !stored.term().isKnown()) {
+            return Map.of(key(GENERATION), stored == null ? ABSENT : stored.generation());
+        }
+        return Map.of(
+                key(GENERATION), stored.generation(),
+                key(BOOT), stored.term().bootMillis(),
+                key(EPOCH), stored.term().epoch());
     }
 
     String lastMarkKey() {

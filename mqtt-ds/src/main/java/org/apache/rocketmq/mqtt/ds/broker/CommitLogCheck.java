@@ -28,7 +28,7 @@ final class CommitLogCheck {
         NEW_GENERATION,
         /** The master or the log generation changed while the broker was asked. */
         OUTDATED,
-        /** Another node has stored a generation, which has to be adopted. */
+        /** Another node has stored a generation or a master, which has to be adopted. */
         PRECEDED
     }
 
@@ -160,8 +160,7 @@ final class CommitLogCheck {
         long end = BrokerProgress.logEnd(info);
         CommitLogState next = stateToStore(change, end);
         if (next == null) {
-            accept(change.term(), end, info);
-            return CompletableFuture.completedStage(Verdict.NOTHING_LOST);
+            return continueIn(change.term(), end, info);
         }
         return store.begin(broker, next).thenApply(isStored -> {
             if (!isStored) {
@@ -173,6 +172,20 @@ final class CommitLogCheck {
             }
             accept(change.term(), end, info);
             return isNew ? Verdict.NEW_GENERATION : Verdict.NOTHING_LOST;
+        });
+    }
+
+    private CompletionStage<Verdict> continueIn(MasterTerm term, long end, Map<String, String> info) {
+        long now = System.currentTimeMillis();
+        CompletionStage<Boolean> agreed = known.term().isKnown() && !term.equals(known.term())
+                ? store.enter(broker, known.inTerm(term, now).reaching(end, now))
+                : CompletableFuture.completedStage(true);
+        return agreed.thenApply(isAgreed -> {
+            if (!isAgreed || isOutdated()) {
+                return isAgreed ? Verdict.OUTDATED : Verdict.PRECEDED;
+            }
+            accept(term, end, info);
+            return Verdict.NOTHING_LOST;
         });
     }
 

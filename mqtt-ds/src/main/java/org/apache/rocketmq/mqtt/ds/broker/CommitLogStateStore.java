@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link CommitLogState} of each broker in the metadata, since sessions with log
- * positions move between nodes. Only one node can start a log generation: the write succeeds only if the generation
- * before is the stored one. Thread-safe.
+ * positions move between nodes. Only one node decides whether a new master starts a log generation: a write succeeds
+ * only if the stored generation and master are those that the node has read. Thread-safe.
  */
 final class CommitLogStateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitLogStateStore.class);
+
+    /** Without the metadata, a new master is used after this time. */
+    private static final long ENTER_MILLIS = 1_500;
 
     private final Bookmarks bookmarks;
     private final Map<String, CommitLogState> stored = new ConcurrentHashMap<>(); // as last read or written
@@ -134,6 +138,27 @@ final class CommitLogStateStore {
         });
     }
 
+    /**
+     * Stores that a new master continues the log, before its messages are used: a generation that another node started
+     * there later would deliver them again. False if another node was first. True also if the metadata does not answer.
+     */
+    CompletionStage<Boolean> enter(Broker broker, CommitLogState state) {
+        CommitLogState known = stored.get(broker.name());
+        if (known != null && known.generation() > state.generation()) {
+            return CompletableFuture.completedStage(false);
+        }
+        if (known != null && known.term().equals(state.term())) {
+            return CompletableFuture.completedStage(true);
+        }
+        return write(broker, state)
+                .exceptionally(fault -> {
+                    LOG.warn("broker={} its new master cannot be stored: {}", broker, fault.toString());
+                    return true;
+                })
+                .toCompletableFuture()
+                .completeOnTimeout(true, ENTER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     /** Stores changed states. Returns the brokers with a later generation of another node, which has to be adopted. */
     CompletionStage<List<Broker>> save(Collection<Broker> brokers) {
         List<Broker> outdated = new CopyOnWriteArrayList<>();
@@ -184,14 +209,14 @@ final class CommitLogStateStore {
                 });
     }
 
-    /** @return false if the stored generation is not the expected one, so that nothing was written */
+    /** @return false if the stored generation or master is not the expected one, so that nothing was written */
     private CompletionStage<Boolean> write(Broker broker, CommitLogState state) {
         String name = broker.name();
         CommitLogState before = stored.get(name);
-        long expected = before == null ? ABSENT : before.generation();
+        boolean isNewGeneration = before == null || before.generation() != state.generation();
         CommitLogBookmarks keys = new CommitLogBookmarks(name);
         return bookmarks
-                .saveIf(Map.of(keys.generationKey(), expected), keys.write(state, expected != state.generation()))
+                .saveIf(keys.expected(before), keys.write(state, isNewGeneration))
                 .thenApply(done -> {
                     if (done) {
                         stored.put(name, state);

@@ -86,6 +86,34 @@ final class MasterChangeTest {
         assertThat(checked(other).mark()).isEqualTo(END);
     }
 
+    /** The running gateway has delivered the new master's messages. In a new generation they would come again. */
+    @Test
+    void aGatewayThatStartsJustAfterAFailoverKeepsTheGeneration() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster running = gateway();
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK);
+        assertThat(checked(running).mark()).isEqualTo(END);
+
+        assertThat(checked(gateway()).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void aGatewayThatStartsDuringAFailoverCannotOverruleARunningOne() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster running = gateway();
+        CommitLogStateStore starting = new CommitLogStateStore(metadata);
+        done(starting.load());
+        CommitLogState asPrecaution = broker(running).logState().nextGeneration(MARK, END, 0);
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK);
+
+        Broker broker = checked(running);
+
+        assertThat(done(starting.begin(broker, asPrecaution))).isFalse();
+        assertThat(checked(running).mark()).isEqualTo(END);
+    }
+
     /** A controller elects the same master again after it has missed heartbeats. The connections stay open. */
     @Test
     void keepsTheGenerationIfTheSameMasterIsElectedAgain() throws Exception {
