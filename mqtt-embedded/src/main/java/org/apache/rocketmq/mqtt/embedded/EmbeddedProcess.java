@@ -180,6 +180,13 @@ public final class EmbeddedProcess implements AutoCloseable {
         }
     }
 
+    /** Ends the process with SIGTERM, so that it saves its state, and waits for its end. */
+    public void stop() {
+        signal("-TERM");
+        exitCode();
+        process = null;
+    }
+
     /** Ends the process with {@code kill -9} and waits for its end. */
     public void kill() {
         Process running = process;

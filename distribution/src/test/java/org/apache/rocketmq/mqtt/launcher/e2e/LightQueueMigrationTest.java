@@ -5,23 +5,22 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.launcher.check.CheckOutput;
+import org.apache.rocketmq.remoting.protocol.route.BrokerData;
+import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,19 +40,16 @@ final class LightQueueMigrationTest {
     void consumerGroupKeepsItsPositionAndItsBacklog() throws Exception {
         List<String> commands;
         List<String> settings;
-        try (RocketMqUnderTest.Killable broker = RocketMqUnderTest.killable(
-                folder, "enableLmq=false", "enableMultiDispatch=false", "flushConsumerOffsetInterval=200")) {
+        try (RocketMqUnderTest.Killable broker =
+                RocketMqUnderTest.killable(folder, "enableLmq=false", "enableMultiDispatch=false")) {
             broker.start();
-            makeTopic(broker.nameServer());
-            send(broker.nameServer(), 0, 10);
-            assertThat(consumeUntil(broker.nameServer(), "9")).containsExactlyElementsOf(numbers(0, 10));
-            send(broker.nameServer(), 10, 20);
-            awaitStoredPosition(10);
+            makeGroupWithBacklog(broker.nameServer(), 10, 20);
 
             CheckOutput check = CheckOutput.of(broker.nameServer());
             assertThat(check.status()).isEqualTo(1);
             commands = check.copiedLines("cp ");
             settings = check.copiedLines("enable");
+            broker.stop();
         }
         assertThat(commands).hasSize(1);
         assertThat(settings).contains("enableLmq=true", "enableMultiDispatch=true");
@@ -74,36 +70,43 @@ final class LightQueueMigrationTest {
         return IntStream.range(from, to).mapToObj(Integer::toString).toList();
     }
 
-    /** Creates the topic with one queue, so that all messages have one order. */
-    private static void makeTopic(String nameServer) throws Exception {
+    /**
+     * The topic has one queue, so that all messages have one order. An administrator sets the position, because the
+     * reports of a consumer can reach the broker in any order.
+     */
+    private static void makeGroupWithBacklog(String nameServer, long position, int messages) throws Exception {
         DefaultMQAdminExt admin = new DefaultMQAdminExt();
         admin.setNamesrvAddr(nameServer);
         admin.setInstanceName("migration-" + nameServer);
         admin.start();
-        String address = admin.examineBrokerClusterInfo()
+        BrokerData broker = admin.examineBrokerClusterInfo()
                 .getBrokerAddrTable()
                 .values()
                 .iterator()
-                .next()
-                .selectBrokerAddr();
+                .next();
+        String address = broker.selectBrokerAddr();
         admin.createAndUpdateTopicConfig(address, new TopicConfig(TOPIC, 1, 1));
         await().atMost(20, SECONDS)
                 .until(() -> admin.fetchAllTopicList().getTopicList().contains(TOPIC));
+        send(nameServer, messages);
+        SubscriptionGroupConfig group = new SubscriptionGroupConfig();
+        group.setGroupName(GROUP);
+        admin.createAndUpdateSubscriptionGroupConfig(address, group);
+        admin.updateConsumeOffset(address, GROUP, new MessageQueue(TOPIC, broker.getBrokerName(), 0), position);
         SdkClients.inBackground(admin::shutdown);
     }
 
-    private static void send(String nameServer, int from, int to) throws Exception {
+    private static void send(String nameServer, int messages) throws Exception {
         DefaultMQProducer producer = new DefaultMQProducer("shop");
         producer.setNamesrvAddr(nameServer);
         producer.setSendMsgTimeout(30_000);
         producer.start();
-        for (String number : numbers(from, to)) {
+        for (String number : numbers(0, messages)) {
             producer.send(new Message(TOPIC, number.getBytes(StandardCharsets.UTF_8)));
         }
         SdkClients.inBackground(producer::shutdown);
     }
 
-    /** Consumes until a message, like a backend service that is stopped. */
     private static List<String> consumeUntil(String nameServer, String last) throws Exception {
         List<String> consumed = new CopyOnWriteArrayList<>();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
@@ -119,21 +122,5 @@ final class LightQueueMigrationTest {
         await().atMost(60, SECONDS).until(() -> consumed.contains(last));
         consumer.shutdown();
         return consumed;
-    }
-
-    /** Waits until the broker has written the position, because the test kills it. */
-    private void awaitStoredPosition(long position) {
-        Pattern stored = Pattern.compile("\"" + TOPIC + "@" + GROUP + "\":\\s*\\{\\s*0:" + position + "\\b");
-        await().atMost(30, SECONDS)
-                .ignoreExceptions() // the file is missing while the broker replaces it
-                .until(() -> stored.matcher(Files.readString(positions())).find());
-    }
-
-    private Path positions() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.endsWith("config/consumerOffset.json"))
-                    .findAny()
-                    .orElseThrow();
-        }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
@@ -189,6 +190,14 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
         } finally {
             SdkClients.inBackground(admin::shutdown);
         }
+    }
+
+    @Override
+    public void stop() {
+        Process running = Objects.requireNonNull(broker);
+        running.destroy();
+        running.onExit().join();
+        broker = null;
     }
 
     /** Kills the broker. The name server keeps running. */

@@ -44,6 +44,9 @@ final class RocketMqUnderTest {
         /** Returns when the broker accepts messages. */
         void start() throws IOException;
 
+        /** SIGTERM; returns when the broker has saved its state and is gone. */
+        void stop();
+
         /** {@code kill -9}; returns when the broker is gone. */
         void kill();
 
@@ -99,6 +102,11 @@ final class RocketMqUnderTest {
         @Override
         public void start() {
             process.start();
+        }
+
+        @Override
+        public void stop() {
+            process.stop();
         }
 
         @Override

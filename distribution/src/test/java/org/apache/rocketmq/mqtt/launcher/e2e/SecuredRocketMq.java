@@ -88,6 +88,11 @@ public final class SecuredRocketMq implements RocketMqUnderTest.Killable {
     }
 
     @Override
+    public void stop() {
+        process.stop();
+    }
+
+    @Override
     public void kill() {
         process.kill();
     }
