@@ -93,6 +93,26 @@ final class BrokerConnections {
         });
     }
 
+    /**
+     * Completes with a response that may say that the master has a message. A controller can replace a master that is
+     * silent. When that server continues, it still confirms messages for a moment, and then deletes them. So it is asked
+     * for its role afterwards. Fails with RETRY if it may not be the master any more.
+     */
+    CompletionStage<RemotingCommand> confirmRole(Broker broker, CompletionStage<RemotingCommand> answer) {
+        String master = broker.address();
+        return answer.thenCompose(response -> {
+            if (broker.logState().term().epoch() == 0 || !broker.doubts.wasAnyRecently()) {
+                return CompletableFuture.completedStage(response);
+            }
+            return askForLogEnd.apply(broker).thenApply(asked -> {
+                if (broker.mayHaveOtherLog() || !master.equals(broker.address())) {
+                    throw new GatewayException(Category.RETRY, broker + ": " + master + " may be its former master");
+                }
+                return response;
+            });
+        });
+    }
+
     /** Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible. */
     <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
         return checkLog(broker, answer).thenApply(value -> {

@@ -48,6 +48,11 @@ public final class Brokers {
         return broker.logState().lossAt(commitLogOffset, broker.mark(), System.currentTimeMillis());
     }
 
+    /** A request to the broker has timed out. */
+    public static void wasSilent(Broker broker) {
+        broker.doubts.wasSilent();
+    }
+
     public static void leaveOut(Broker broker) {
         broker.outage.update(outage -> outage.after(Failure.NO_CONNECTION));
     }

@@ -26,11 +26,13 @@ import org.apache.rocketmq.remoting.netty.NettyRemotingServer;
 import org.apache.rocketmq.remoting.netty.NettyRequestProcessor;
 import org.apache.rocketmq.remoting.netty.NettyServerConfig;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
+import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
 import org.apache.rocketmq.remoting.protocol.body.KVTable;
 import org.apache.rocketmq.remoting.protocol.header.SendMessageResponseHeader;
@@ -240,6 +242,12 @@ public final class ScriptedServer implements AutoCloseable {
         status.setInSyncSlaveNums(1);
         status.getHaConnectionInfo().add(slave);
         return answers(RequestCode.GET_BROKER_HA_STATUS, request -> withBody(status));
+    }
+
+    /** As a broker in controller mode that has been the master from the beginning of its log. */
+    public ScriptedServer isFirstMaster() {
+        EpochEntryCache epochs = new EpochEntryCache("cluster", "broker-a", 0, List.of(new EpochEntry(1, 0)), 0);
+        return answers(RequestCode.GET_BROKER_EPOCH_CACHE, request -> withBody(epochs));
     }
 
     /** As a broker: stores what is sent, at this offset of its commit log. */

@@ -63,6 +63,7 @@ final class FailoverTest {
     private static final TopicFilter FILTER = new TopicFilter("a/#");
     private static final String QUEUE = LmqNames.of(FILTER).value();
     private static final long START = 5_000;
+    private static final String LIGHT_QUEUES = "enableLmq=true\nenableMultiDispatch=true\nmessageIndexEnable=true";
 
     private final ScriptedServer names = new ScriptedServer();
     private final Master first = new Master();
@@ -92,6 +93,43 @@ final class FailoverTest {
 
         assertThat(second.stored).hasSize(1);
         assertThat(meters.count("mqtt_broker_outages")).isZero();
+    }
+
+    /** The name server still lists it, and it has just answered a probe as the master. */
+    @Test
+    void sendsAMessageAgainThatASuspendedMasterHasConfirmedWhileItBecameASlave() throws Exception {
+        LmqMessageStore store = startAfterSilenceOfTheMaster();
+        first.beforeAnswer = this::becomeSlave;
+
+        done(store.append(message(0, Qos.AT_LEAST_ONCE)));
+
+        assertThat(second.stored).hasSize(1);
+    }
+
+    @Test
+    void sendsAMessageAgainThatIsFoundAtAMasterWhileItBecomesASlave() throws Exception {
+        LmqMessageStore store = startAfterSilenceOfTheMaster();
+        done(store.appendOnce(message(0, Qos.EXACTLY_ONCE), "key", false, () -> true));
+        RemotingCommand found = ScriptedServer.code(ResponseCode.SUCCESS, "");
+        found.setBody(MessageDecoder.encode(first.stored.get(0), false));
+        first.server.answers(RequestCode.QUERY_MESSAGE, request -> {
+            becomeSlave();
+            return found;
+        });
+        second.server.reports(Map.of("commitLogMaxOffset", Long.toString(START)), LIGHT_QUEUES);
+
+        done(store.appendOnce(message(0, Qos.EXACTLY_ONCE), "key", true, () -> true));
+
+        assertThat(second.stored).hasSize(1);
+    }
+
+    @Test
+    void sendsAMessageOnceToAMasterThatWasOnlySlow() throws Exception {
+        LmqMessageStore store = startAfterSilenceOfTheMaster();
+
+        done(store.append(message(0, Qos.AT_LEAST_ONCE)));
+
+        assertThat(first.stored).hasSize(1);
     }
 
     @Test
@@ -209,6 +247,30 @@ final class FailoverTest {
         }
         first.mayAnswer.complete(null);
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
+    }
+
+    private LmqMessageStore startAfterSilenceOfTheMaster() throws Exception {
+        first.server
+                .reports(
+                        Map.of("commitLogMaxOffset", "5000", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
+                        "enableControllerMode=true\nallAckInSyncStateSet=true\n" + LIGHT_QUEUES)
+                .answers(
+                        RequestCode.GET_TOPIC_CONFIG,
+                        request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"))
+                .isFirstMaster()
+                .replicates(START + 100, START + 100);
+        LmqMessageStore store = start(new TestSettings(names.address()));
+        Brokers.wasSilent(broker());
+        done(cluster.commitLogs().refreshMark(broker()));
+        return store;
+    }
+
+    /** The gateway learns of the new master only after it has asked the former one for its role. */
+    private void becomeSlave() {
+        first.server.replicates(0, 0).answers(RequestCode.GET_BROKER_CONFIG, request -> {
+            failOver(START);
+            return ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "");
+        });
     }
 
     private void failOver(long end) {
