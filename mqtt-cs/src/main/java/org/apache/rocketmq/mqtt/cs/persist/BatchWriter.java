@@ -224,7 +224,9 @@ final class BatchWriter implements SessionWriter {
         List<SessionChange> changes = next.changes().stream()
                 .filter(change -> !(change instanceof SessionChange.Taken))
                 .toList();
-        next.abandon(sessionEnded());
+        if (next.hasWaiters()) { // a stack trace is expensive
+            next.abandon(sessionEnded());
+        }
         return changes;
     }
 }
