@@ -93,26 +93,6 @@ final class BrokerConnections {
         });
     }
 
-    /**
-     * Completes with a response that may say that the master has a message. A controller can replace a master that is
-     * silent. When that server continues, it still confirms messages for a moment, and then deletes them. So it is asked
-     * for its role afterwards. Fails with RETRY if it may not be the master any more.
-     */
-    CompletionStage<RemotingCommand> confirmRole(Broker broker, CompletionStage<RemotingCommand> answer) {
-        String master = broker.address();
-        return answer.thenCompose(response -> {
-            if (broker.logState().term().epoch() == 0 || !broker.doubts.wasAnyRecently()) {
-                return CompletableFuture.completedStage(response);
-            }
-            return askForLogEnd.apply(broker).thenApply(asked -> {
-                if (broker.mayHaveOtherLog() || !master.equals(broker.address())) {
-                    throw new GatewayException(Category.RETRY, broker + ": " + master + " may be its former master");
-                }
-                return response;
-            });
-        });
-    }
-
     /** Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible. */
     <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
         return checkLog(broker, answer).thenApply(value -> {
@@ -139,9 +119,7 @@ final class BrokerConnections {
                         broker.wasAway();
                     }
                 })
-                .thenCompose(value -> broker.isSuspect()
-                        ? askForLogEnd.apply(broker).thenApply(asked -> value)
-                        : CompletableFuture.completedStage(value))
+                .thenCompose(value -> checkIfInDoubt(broker).thenApply(checked -> value))
                 .thenApply(value -> {
                     if (!master.equals(broker.address())) {
                         throw new GatewayException(
@@ -149,6 +127,21 @@ final class BrokerConnections {
                     }
                     return value;
                 });
+    }
+
+    /**
+     * A controller can replace a master that is silent. When that server continues, it confirms and shows messages for
+     * a moment, and then deletes them. So its answers count only if it is still the master afterwards.
+     */
+    private CompletionStage<?> checkIfInDoubt(Broker broker) {
+        if (broker.logState().term().epoch() == 0 || !broker.doubts.wasAnyRecently()) {
+            return broker.isSuspect() ? askForLogEnd.apply(broker) : CompletableFuture.completedStage(null);
+        }
+        return askForLogEnd.apply(broker).thenRun(() -> {
+            if (broker.mayHaveOtherLog()) {
+                throw new GatewayException(Category.RETRY, broker + ": the answer may be from a former master");
+            }
+        });
     }
 
     CompletionStage<RemotingCommand> read(Replica server, Broker broker, int code, CommandCustomHeader header) {

@@ -43,7 +43,7 @@ public final class KeyIndex {
         CompletionStage<RemotingCommand> answer =
                 connections.callMaster(connections.sends, broker, RequestCode.QUERY_MESSAGE, query(topic, key));
         return connections
-                .requireCheckedLog(broker, connections.confirmRole(broker, answer))
+                .requireCheckedLog(broker, answer)
                 .thenApply(response -> positionOf(broker, topic, key, response));
     }
 

@@ -140,7 +140,7 @@ public final class SendCalls {
                         connections.unavailable.failed(broker, fault);
                     }
                 });
-        return connections.checkLog(broker, connections.confirmRole(broker, answer));
+        return connections.checkLog(broker, answer);
     }
 
     private static SendResult resultOf(Broker broker, RemotingCommand response) {

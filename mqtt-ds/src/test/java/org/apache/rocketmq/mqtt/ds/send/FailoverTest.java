@@ -63,7 +63,6 @@ final class FailoverTest {
     private static final TopicFilter FILTER = new TopicFilter("a/#");
     private static final String QUEUE = LmqNames.of(FILTER).value();
     private static final long START = 5_000;
-    private static final String LIGHT_QUEUES = "enableLmq=true\nenableMultiDispatch=true\nmessageIndexEnable=true";
 
     private final ScriptedServer names = new ScriptedServer();
     private final Master first = new Master();
@@ -107,20 +106,10 @@ final class FailoverTest {
     }
 
     @Test
-    void sendsAMessageAgainThatIsFoundAtAMasterWhileItBecomesASlave() throws Exception {
-        LmqMessageStore store = startAfterSilenceOfTheMaster();
-        done(store.appendOnce(message(0, Qos.EXACTLY_ONCE), "key", false, () -> true));
-        RemotingCommand found = ScriptedServer.code(ResponseCode.SUCCESS, "");
-        found.setBody(MessageDecoder.encode(first.stored.get(0), false));
-        first.server.answers(RequestCode.QUERY_MESSAGE, request -> {
-            becomeSlave();
-            return found;
-        });
-        second.server.reports(Map.of("commitLogMaxOffset", Long.toString(START)), LIGHT_QUEUES);
+    void usesNoOffsetOfASuspendedMasterThatBecomesASlave() throws Exception {
+        startAfterSilenceOfTheMaster();
 
-        done(store.appendOnce(message(0, Qos.EXACTLY_ONCE), "key", true, () -> true));
-
-        assertThat(second.stored).hasSize(1);
+        assertThatThrownBy(() -> done(pullWhile(this::becomeSlave))).hasMessageContaining("former master");
     }
 
     @Test
@@ -166,17 +155,8 @@ final class FailoverTest {
     @Test
     void usesNoOffsetOfTheFormerMaster() throws Exception {
         start(new TestSettings(names.address()));
-        first.server.answers(RequestCode.PULL_MESSAGE, request -> {
-            failOver(START);
-            RemotingCommand passed = ScriptedServer.code(ResponseCode.PULL_RETRY_IMMEDIATELY, "");
-            Map.of("suggestWhichBrokerId", "0", "nextBeginOffset", "9", "minOffset", "0", "maxOffset", "9")
-                    .forEach(passed::addExtField);
-            return passed;
-        });
 
-        CompletionStage<?> pull = cluster.calls().pull(new QueueAddress(broker(), "a", 0), PullFilter.ALL, 0, 1, 5_000);
-
-        assertThatThrownBy(() -> done(pull)).hasMessageContaining("former master");
+        assertThatThrownBy(() -> done(pullWhile(() -> failOver(START)))).hasMessageContaining("former master");
     }
 
     /** Its offsets could point into other messages, which a broker answers with an error, for ever. */
@@ -249,11 +229,22 @@ final class FailoverTest {
         return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     }
 
+    private CompletionStage<?> pullWhile(Runnable change) {
+        first.server.answers(RequestCode.PULL_MESSAGE, request -> {
+            change.run();
+            RemotingCommand passed = ScriptedServer.code(ResponseCode.PULL_RETRY_IMMEDIATELY, "");
+            Map.of("suggestWhichBrokerId", "0", "nextBeginOffset", "9", "minOffset", "0", "maxOffset", "9")
+                    .forEach(passed::addExtField);
+            return passed;
+        });
+        return cluster.calls().pull(new QueueAddress(broker(), "a", 0), PullFilter.ALL, 0, 1, 5_000);
+    }
+
     private LmqMessageStore startAfterSilenceOfTheMaster() throws Exception {
         first.server
                 .reports(
                         Map.of("commitLogMaxOffset", "5000", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
-                        "enableControllerMode=true\nallAckInSyncStateSet=true\n" + LIGHT_QUEUES)
+                        "enableControllerMode=true\nallAckInSyncStateSet=true\nenableLmq=true\nenableMultiDispatch=true")
                 .answers(
                         RequestCode.GET_TOPIC_CONFIG,
                         request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"))
