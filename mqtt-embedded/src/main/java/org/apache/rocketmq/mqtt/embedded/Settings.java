@@ -24,6 +24,9 @@ final class Settings {
     /** How long the broker remembers the filter of a pull. It does so for each queue, by default for ten minutes. */
     private static final long PULL_FILTER_MILLIS = 5_000;
 
+    /** For 1,000 messages, since most light queues have few. Other queues would need too many of these files. */
+    private static final int SMALL_QUEUE_FILE_BYTES = 20_000;
+
     private static final Map<String, String> DEFAULTS = Map.ofEntries(
             Map.entry("enablePropertyFilter", "true"),
             // light queues
@@ -33,8 +36,6 @@ final class Settings {
             Map.entry(IN_ROCKSDB, "true"),
             // After a crash, index all that the queues lack, not only the last ten files of the commit log.
             Map.entry("commitLogRecoverMaxNum", "1000000"),
-            // small files: a queue needs 20 bytes per message
-            Map.entry("mappedFileSizeConsumeQueue", "20000"),
             Map.entry("mappedFileSizeCommitLog", "67108864"),
             // the index of keys, in small files: the gateway finds messages of interrupted sends with it
             Map.entry("messageIndexEnable", "true"),
@@ -105,6 +106,8 @@ final class Settings {
             if (!options.properties().containsKey("subscriptionExpiredTimeout")) {
                 broker.setSubscriptionExpiredTimeout(PULL_FILTER_MILLIS);
             }
+        } else if (!options.properties().containsKey("mappedFileSizeConsumeQueue")) {
+            store.setMappedFileSizeConsumeQueue(SMALL_QUEUE_FILE_BYTES);
         }
     }
 

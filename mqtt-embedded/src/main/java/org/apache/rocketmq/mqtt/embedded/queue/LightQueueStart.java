@@ -24,13 +24,17 @@ public final class LightQueueStart {
     private final DefaultMessageStore store;
     private final MessageStoreConfig config;
     private final Path folder;
+    private final Path allQueues;
     private final Trash trash;
+    private final QueueFileSize fileSize;
 
     public LightQueueStart(DefaultMessageStore store) {
         this.store = store;
         this.config = store.getMessageStoreConfig();
         this.folder = Path.of(config.getStorePathRootDir(), "lightqueues");
         this.trash = new Trash(folder.resolveSibling("lightqueues.deleted"));
+        this.allQueues = Path.of(StorePathConfigHelper.getStorePathConsumeQueue(config.getStorePathRootDir()));
+        this.fileSize = new QueueFileSize(allQueues, config.getMappedFileSizeConsumeQueue(), trash);
     }
 
     /**
@@ -42,8 +46,8 @@ public final class LightQueueStart {
         LightQueueIndex index = new LightQueueIndex(folder);
         boolean isLoaded = false;
         try {
-            String allQueues = StorePathConfigHelper.getStorePathConsumeQueue(config.getStorePathRootDir());
-            QueueFiles.moveToIndex(Path.of(allQueues), index, trash);
+            QueueFiles.moveToIndex(allQueues, index, trash);
+            fileSize.adapt();
             MixedQueueStore queues = new MixedQueueStore(store, index);
             install(queues);
             if (load.call()) {
@@ -72,6 +76,7 @@ public final class LightQueueStart {
 
     /** Like {@link #inRocksDb}. Fails if there are more light queues than this process may open files. */
     public boolean inFiles(Callable<Boolean> load) throws Exception {
+        fileSize.adapt();
         if (!Files.exists(folder)) {
             trash.emptyInBackground();
             return load.call();

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.embedded.queue;
 
 import java.io.File;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageConst;
@@ -24,6 +25,7 @@ final class LogIndexer {
     private final LightQueueIndex index;
     private final CommitLog log;
     private final Consumer<String> added;
+    private final AtomicLong unsaved = new AtomicLong();
     private volatile long indexedTo;
 
     /** @param added gets the name of a queue after each of its messages */
@@ -108,7 +110,13 @@ final class LogIndexer {
 
     private void add(DispatchRequest message, String queue, long offset) {
         index.add(queue, new Entry(offset, message.getCommitLogOffset(), message.getMsgSize(), message.getTagsCode()));
+        unsaved.incrementAndGet();
         added.accept(queue);
+    }
+
+    /** The number of entries that were added since the last attempt to save. */
+    long unsaved() {
+        return unsaved.get();
     }
 
     /** Saves at once, because other messages will get the positions that were cut off. */
@@ -119,6 +127,7 @@ final class LogIndexer {
     }
 
     synchronized void save() {
+        unsaved.set(0);
         index.save(indexedTo);
     }
 }

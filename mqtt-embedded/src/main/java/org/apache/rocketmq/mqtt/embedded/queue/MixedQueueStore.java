@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.embedded.queue;
 
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.store.DefaultMessageStore;
@@ -19,6 +20,9 @@ final class MixedQueueStore extends ConsumeQueueStore {
 
     /** A start after a crash adds the messages of at most this time again. */
     private static final long SAVE_SECONDS = 30;
+
+    /** Under load it saves earlier, since a start adds only about 40,000 messages a second. */
+    private static final int MOST_UNSAVED = 50_000;
 
     private final LightQueueIndex index;
     private final NextOffsets offsets;
@@ -42,9 +46,15 @@ final class MixedQueueStore extends ConsumeQueueStore {
     @Override
     public void start() {
         super.start();
-        Future<?> unused = messageStore
-                .getScheduledCleanQueueExecutorService()
-                .scheduleWithFixedDelay(this::maintain, SAVE_SECONDS, SAVE_SECONDS, TimeUnit.SECONDS);
+        ScheduledExecutorService cleaner = messageStore.getScheduledCleanQueueExecutorService();
+        Future<?> unused = cleaner.scheduleWithFixedDelay(this::maintain, SAVE_SECONDS, SAVE_SECONDS, TimeUnit.SECONDS);
+        unused = cleaner.scheduleWithFixedDelay(this::maintainIfBusy, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void maintainIfBusy() {
+        if (indexer.unsaved() >= MOST_UNSAVED) {
+            maintain();
+        }
     }
 
     private void maintain() {
@@ -56,7 +66,7 @@ final class MixedQueueStore extends ConsumeQueueStore {
             }
             indexer.save();
         } catch (IllegalStateException e) {
-            log.error("the light queues cannot be saved, trying again in {} s", SAVE_SECONDS, e);
+            log.error("the light queues cannot be saved, trying again within {} s", SAVE_SECONDS, e);
         }
     }
 

@@ -29,7 +29,7 @@ final class QueueFiles {
             String queue = topic.getFileName().toString();
             Path files = topic.resolve("0");
             if (LogIndexer.isLightQueue(queue, 0) && Files.exists(files)) {
-                for (Path file : list(files)) {
+                for (Path file : filesOf(files)) {
                     read(file, queue, index);
                 }
                 moved.add(list(topic).size() == 1 ? topic : files);
@@ -39,14 +39,21 @@ final class QueueFiles {
         trash.add(moved);
     }
 
-    /** The name of a file is the number of its first byte in the queue. Zeros follow its last entry. */
+    static List<Path> filesOf(Path queue) throws IOException {
+        return list(queue).stream()
+                .filter(file -> file.getFileName().toString().matches("\\d{20}"))
+                .toList();
+    }
+
+    /** The name of a file is the number of its first byte in the queue. */
+    static long firstByteOf(Path file) {
+        return Long.parseLong(file.getFileName().toString());
+    }
+
+    /** Zeros follow the last entry of a file. */
     private static void read(Path file, String queue, LightQueueIndex index) throws IOException {
-        String name = file.getFileName().toString();
-        if (!name.matches("\\d{20}")) {
-            return;
-        }
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-        for (long offset = Long.parseLong(name) / Entry.BYTES; bytes.remaining() >= Entry.BYTES; offset++) {
+        for (long offset = firstByteOf(file) / Entry.BYTES; bytes.remaining() >= Entry.BYTES; offset++) {
             Entry entry = Entry.read(offset, bytes);
             if (entry.size() <= 0 || entry.position() < 0) {
                 return;
@@ -84,7 +91,7 @@ final class QueueFiles {
     }
 
     /** In the order of their names; empty if there is no such folder. */
-    private static List<Path> list(Path folder) throws IOException {
+    static List<Path> list(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }

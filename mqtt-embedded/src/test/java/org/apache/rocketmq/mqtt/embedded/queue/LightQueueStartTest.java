@@ -41,7 +41,11 @@ final class LightQueueStartTest {
     }
 
     private static TestStore started(Path data, boolean inRocksDb) throws Exception {
-        TestStore store = new TestStore(data, inRocksDb);
+        return started(data, inRocksDb, 4);
+    }
+
+    private static TestStore started(Path data, boolean inRocksDb, int entriesInQueueFile) throws Exception {
+        TestStore store = new TestStore(data, inRocksDb, entriesInQueueFile);
         STARTED.add(store);
         return store;
     }
@@ -121,6 +125,45 @@ final class LightQueueStartTest {
         after.send(A + "," + B + "," + C, "6");
         assertThat(List.of(after.read(A), after.read(B), after.read(C))).containsOnly(numbered(0, 7));
         assertThat(queues.toFile().list()).containsExactly("parent");
+    }
+
+    @Test
+    void ordinaryQueueKeepsItsOffsetsInLargerFilesAndBackInSmallOnes() throws Exception {
+        TestStore first = started(unused(), false);
+        first.send(A, numbers(41));
+        Path expired = first.killed(unused());
+        Files.delete(expired.resolve("commitlog/00000000000000000000"));
+        Files.delete(expired.resolve("consumequeue/parent/0/00000000000000000000"));
+
+        TestStore large = started(expired, true, 30);
+        int start = (int) large.store.getMinOffsetInQueue("parent", 0);
+        assertThat(start).isBetween(4, 20);
+        large.send(A, "41");
+        assertThat(large.read("parent")).isEqualTo(numbered(start, 42));
+        assertThat(expired.resolve("consumequeue/parent/0").toFile().list()).hasSize(2);
+
+        TestStore small = started(large.killed(unused()), false);
+        small.send(A, "42");
+        assertThat(List.of(small.read("parent"), small.read(A))).containsOnly(numbered(start, 43));
+    }
+
+    @Test
+    void finishesAnInterruptedChangeOfTheFileSize() throws Exception {
+        TestStore first = started(unused(), true, 30);
+        first.send(A, numbers(3));
+        Path data = first.killed(unused());
+        Files.move(
+                data.resolve("consumequeue/parent/0"),
+                Files.createDirectories(data.resolve("consumequeue.finished/parent"))
+                        .resolve("0"));
+        Files.writeString(
+                Files.createDirectories(data.resolve("consumequeue.unfinished")).resolve("0"), "half");
+
+        TestStore after = started(data, true, 30);
+
+        assertThat(after.read("parent")).isEqualTo(numbered(0, 3));
+        assertThat(data.resolve("consumequeue.finished")).doesNotExist();
+        assertThat(data.resolve("consumequeue.unfinished")).doesNotExist();
     }
 
     @Test

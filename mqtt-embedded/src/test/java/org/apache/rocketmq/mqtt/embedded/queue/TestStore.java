@@ -38,12 +38,12 @@ final class TestStore implements AutoCloseable {
     final DefaultMessageStore store;
     private final BrokerStatsManager statistics = new BrokerStatsManager("cluster", false);
 
-    TestStore(Path folder, boolean inRocksDb) throws Exception {
+    TestStore(Path folder, boolean inRocksDb, int entriesInQueueFile) throws Exception {
         this.folder = folder;
         MessageStoreConfig config = new MessageStoreConfig();
         config.setStorePathRootDir(folder.toString());
         config.setMappedFileSizeCommitLog(LOG_FILE_BYTES);
-        config.setMappedFileSizeConsumeQueue(4 * Entry.BYTES);
+        config.setMappedFileSizeConsumeQueue(entriesInQueueFile * Entry.BYTES);
         config.setMessageIndexEnable(false);
         config.setEnableCompaction(false);
         config.setHaListenPort(0);
@@ -107,7 +107,7 @@ final class TestStore implements AutoCloseable {
         long offset = store.getMinOffsetInQueue(queue, 0);
         while (offset < store.getMaxOffsetInQueue(queue, 0)) {
             GetMessageResult page = store.getMessage("group", queue, 0, offset, 3, null);
-            assertThat(page.getMessageCount()).as(page.toString()).isPositive();
+            assertThat(page.getNextBeginOffset()).as(page.toString()).isGreaterThan(offset);
             for (int i = 0; i < page.getMessageCount(); i++) {
                 byte[] body = MessageDecoder.decode(page.getMessageBufferList().get(i))
                         .getBody();
