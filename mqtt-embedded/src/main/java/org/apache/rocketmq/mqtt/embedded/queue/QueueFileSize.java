@@ -86,7 +86,7 @@ final class QueueFileSize {
         return used;
     }
 
-    /** Also creates a file without entries, whose name keeps the end of the queue. */
+    /** Creates the file even for no bytes: if its last file is empty, RocketMQ takes the next offset from the name. */
     private void write(long firstByte, byte[] bytes, int length) throws IOException {
         int written = 0;
         do {
