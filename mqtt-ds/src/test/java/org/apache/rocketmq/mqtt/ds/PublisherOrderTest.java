@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -280,6 +281,75 @@ final class PublisherOrderTest {
         }
     }
 
+    private CompletionStage<Void> publishWill(int number, boolean again, BooleanSupplier isLeaseSure) {
+        Message will = new Message(
+                new TopicName(parent + "/" + number),
+                Payload.ofUtf8(Integer.toString(number)),
+                number % 2 == 0 ? Qos.AT_MOST_ONCE : Qos.AT_LEAST_ONCE,
+                false,
+                new ClientId(parent + number));
+        String key = parent + number;
+        return a.server
+                .store()
+                .appendOnce(will, key, again, again ? () -> true : new FirstWillAttempt(key, 0, isLeaseSure));
+    }
+
+    /** Publishes will 0 of a dead gateway, and further ones before it is sent, so that they wait together. */
+    private List<CompletionStage<Void>> willsBehindFirst(Supplier<List<CompletionStage<Void>>> others)
+            throws Exception {
+        AtomicReference<List<CompletionStage<Void>>> results = new AtomicReference<>();
+        done(publishWill(0, false, () -> {
+            if (results.get() == null) {
+                results.set(others.get());
+            }
+            return true;
+        }));
+        return Objects.requireNonNull(results.get());
+    }
+
+    private static void awaitInAnyOrder(Subscriber subscriber, List<String> expected) {
+        await().atMost(20, SECONDS)
+                .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactlyInAnyOrderElementsOf(expected));
+    }
+
+    @Test
+    void storesTheWillsOfADeadGatewayInBurstsAndOnlyOnce() throws Exception {
+        try (Subscriber ofAll = b.subscribe(parent + "/#");
+                Subscriber ofOne = a.subscribe(parent + "/70")) {
+            done(Stages.all(willsBehindFirst(() -> IntStream.range(1, 150)
+                    .mapToObj(i -> publishWill(i, false, () -> true))
+                    .toList())));
+            assertThat(references()).isEqualTo(3);
+
+            done(publishWill(70, true, () -> true)); // as the next gateway, if this one dies now
+            done(publish(150));
+
+            awaitInAnyOrder(ofAll, numbers(151));
+            awaitPayloads(ofOne, List.of("70"));
+        }
+    }
+
+    @Test
+    void deliversEachWillOnceIfTheLeaseEndsBetweenTheStepsOfABurst() throws Exception {
+        try (Subscriber subscriber = b.subscribe(parent + "/#")) {
+            AtomicBoolean isLeaseSure = new AtomicBoolean(true);
+            List<CompletionStage<Void>> results = willsBehindFirst(() ->
+                    List.of(publishWill(1, false, isLeaseSure::get), publishWill(2, false, () -> {
+                        isLeaseSure.set(false); // will 1 is on its way, the reference is not
+                        return true;
+                    })));
+            results.forEach(result -> assertThat(result).failsWithin(20, SECONDS));
+            assertThat(references()).isZero();
+
+            for (int gateway = 0; gateway < 2; gateway++) {
+                done(Stages.all(List.of(publishWill(1, true, () -> true), publishWill(2, true, () -> true))));
+            }
+            done(publish(3));
+
+            awaitInAnyOrder(subscriber, numbers(4));
+        }
+    }
+
     @Test
     void aMessageNamesTheEarlierOnesThatAnotherGatewayHasNotConfirmed_MQTT_4_6_0_5() throws Exception {
         try (Subscriber first = b.subscribe(parent + "/1")) {
@@ -306,6 +376,9 @@ final class PublisherOrderTest {
         try (Subscriber subscriber = b.subscribe(parent + "/#")) {
             publishAll(50);
             awaitPayloads(subscriber, numbers(50));
+            done(Stages.all(willsBehindFirst(() -> IntStream.range(1, 10)
+                    .mapToObj(i -> publishWill(i, false, () -> true))
+                    .toList())));
             assertThat(references()).isZero();
         } finally {
             GATEWAYS.cluster().kill("earlier");

@@ -9,7 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -65,7 +69,7 @@ public final class WillPublisher {
 
     /** Publishes, from now on, the wills of dead nodes that become due to this node. */
     public void listen(EventExecutor loop) {
-        due.listen(will -> PortCall.execute(loop, () -> publishDue(will, loop)));
+        due.listen(new DueWillQueue(loop, will -> publishDue(will, loop))::add);
     }
 
     /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
@@ -79,8 +83,12 @@ public final class WillPublisher {
      * @param closed completes when the connection is closed; until then it may discard the will. Never fails
      */
     CompletionStage<Void> publishEnded(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
-        // with a valid lease, no other node can have published it
-        return publish(will, closed.thenApply(done -> !nodes.isLeaseSure()), loop);
+        return publish(will, () -> closed.thenCompose(done -> storeEnded(will, loop)), loop);
+    }
+
+    private CompletionStage<Void> storeEnded(DueWill will, EventExecutor loop) {
+        boolean mayBeStored = !nodes.isLeaseSure(); // with a valid lease, no other node can have published it
+        return store(will, failures -> attempt(will, mayBeStored || failures > 0), loop);
     }
 
     /**
@@ -104,12 +112,16 @@ public final class WillPublisher {
 
     /** Publishes a will that another node may have published, unless the metadata knows better. */
     void publishDue(DueWill will, EventExecutor loop) {
-        boolean isFirst = due instanceof UntriedWills untried && untried.takeFirstAttempt(will) && nodes.isLeaseSure();
-        CompletionStage<Void> unused = publish(will, CompletableFuture.completedStage(!isFirst), loop);
+        boolean isFirst = due instanceof UntriedWills untried && untried.takeFirstAttempt(will);
+        CompletionStage<Void> unused = publish(
+                will,
+                () -> store(
+                        will, failures -> isFirst && failures == 0 ? firstAttempt(will) : attempt(will, true), loop),
+                loop);
     }
 
     /** Completes when the will is stored, or can never be, and that is reported. Concurrent calls share one attempt. */
-    private CompletionStage<Void> publish(DueWill will, CompletionStage<Boolean> mayBeStored, EventExecutor loop) {
+    private CompletionStage<Void> publish(DueWill will, Supplier<CompletionStage<Void>> storing, EventExecutor loop) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> stored = new CompletableFuture<>();
         addUnstored(will.claim().client(), stored); // before other threads see the will in the next map
@@ -121,8 +133,7 @@ public final class WillPublisher {
         CompletionStage<Void> unused = pendingWrites
                 .add(
                         "will of " + will.claim().client(),
-                        () -> mayBeStored
-                                .thenCompose(repeated -> store(will, repeated, loop))
+                        () -> PortCall.invoke(storing)
                                 .whenComplete((nothing, fault) -> stored.complete(null))
                                 // otherwise it would be published again after the death of this node
                                 .thenCompose(nothing ->
@@ -159,17 +170,26 @@ public final class WillPublisher {
         return done;
     }
 
-    private CompletionStage<Void> store(DueWill will, boolean mayBeStored, EventExecutor loop) {
+    private Attempt firstAttempt(DueWill will) {
+        return new FirstWillAttempt(will.key(), pauses.now(), nodes::isLeaseSure);
+    }
+
+    private Attempt attempt(DueWill will, boolean mayBeStored) {
+        return new PublishPermit().attempt(will.key(), mayBeStored, pauses.now());
+    }
+
+    /** @param attempts gets the number of failed attempts */
+    private CompletionStage<Void> store(DueWill will, IntFunction<Attempt> attempts, EventExecutor loop) {
         if (discardedEpoch(will.claim().client()) == will.claim().epoch()) {
             return CompletableFuture.completedStage(null);
         }
         Message message = will.will().message(will.claim().client());
         Origin origin = new Origin.OfWill(will.claim());
-        return Retry.untilDone(loop, LONGEST_PAUSE, failures -> {
-                    boolean repeated = mayBeStored || failures > 0;
-                    return store.store(
-                            message, origin, new PublishPermit().attempt(will.key(), repeated, pauses.now()));
-                })
+        return Retry.untilDone(
+                        loop,
+                        LONGEST_PAUSE,
+                        failures -> store.store(message, origin, attempts.apply(failures))
+                                .exceptionallyCompose(WillPublisher::retryIfUnwanted))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -182,5 +202,13 @@ public final class WillPublisher {
                             fault);
                     return CompletableFuture.completedStage(null);
                 });
+    }
+
+    /** A first attempt has lost its permission. The next one searches for the will. */
+    private static CompletionStage<Void> retryIfUnwanted(Throwable fault) {
+        return CompletableFuture.failedStage(
+                GatewayException.of(fault).category() == Category.UNWANTED
+                        ? new GatewayException(Category.RETRY, "the lease is in doubt", fault)
+                        : fault);
     }
 }

@@ -72,6 +72,47 @@ final class WillOrderTest {
     }
 
     @Test
+    void searchesForTheWillOfADeadNodeIfTheLeaseIsInDoubtDuringTheFirstAttempt() {
+        watcher.subscribe("status", 0);
+        ClientId device = new ClientId("device");
+        fakes.metadata.claim(
+                device, true, new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false));
+        fakes.untriedWills.add(device);
+        gateway.publishDueWills();
+        fakes.appends.shut();
+        fakes.metadata.nodeDied();
+        gateway.run();
+
+        fakes.member.leaseIsSure(false);
+        fakes.appends.open();
+        gateway.run();
+        assertThat(watcher.received()).isEmpty();
+        fakes.member.leaseIsSure(true);
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(watcher.received()).containsExactly("PUBLISH q0 status offline");
+        assertThat(fakes.lookedFor).hasValue(1);
+        assertThat(fakes.metadata.due()).isEmpty();
+    }
+
+    @Test
+    void publishesAllOfManyWillsOfADeadNode() {
+        watcher.subscribe("status", 0);
+        Will will = new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false);
+        int count = 2 * DueWillQueue.AT_ONCE + 1;
+        for (int i = 0; i < count; i++) {
+            fakes.metadata.claim(new ClientId("device-" + i), true, will);
+        }
+        gateway.publishDueWills();
+
+        fakes.metadata.nodeDied();
+        gateway.run();
+
+        assertThat(watcher.received()).hasSize(count).containsOnly("PUBLISH q0 status offline");
+        assertThat(fakes.metadata.due()).isEmpty();
+    }
+
+    @Test
     void acceptsAClientAfterItsWillIsStored() {
         watcher.subscribe("status", 0);
         TestClient device = gateway.connect(device());

@@ -60,13 +60,16 @@ final class BatchSender {
 
     /** Runs a task, and then sends the messages that it has passed to {@link #send} in as few requests as possible. */
     void sendTogether(Runnable task) {
-        Map<QueueAddress, List<Group>> outer = collected.get();
+        if (collected.get() != null) {
+            task.run(); // the outer call sends them
+            return;
+        }
         Map<QueueAddress, List<Group>> together = new HashMap<>();
         collected.set(together);
         try {
             task.run();
         } finally {
-            collected.set(outer);
+            collected.set(null);
             together.forEach((queue, groups) -> {
                 ArrayDeque<Group> unsent = new ArrayDeque<>(groups);
                 while (!unsent.isEmpty()) {

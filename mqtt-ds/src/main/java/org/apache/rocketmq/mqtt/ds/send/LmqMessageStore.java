@@ -57,6 +57,7 @@ public final class LmqMessageStore implements MessageStore {
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
     private final BurstWriter bursts;
+    private final WillBursts wills;
     private final ReplySender replies;
     private final Tracer tracer;
 
@@ -93,6 +94,7 @@ public final class LmqMessageStore implements MessageStore {
                 replication);
         this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
+        this.wills = new WillBursts(senders, bursts);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
@@ -219,7 +221,9 @@ public final class LmqMessageStore implements MessageStore {
         String id = tracer.isActive() ? MessageCodec.idOf(parent, encoded.properties()) : null;
         CompletionStage<Void> stored = withMemory(publication, () -> {
             senders.arrivals().onSend(targets, publication.done());
-            storeInOrder(publication);
+            if (!wills.offer(publication)) {
+                storeInOrder(publication);
+            }
         });
         return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(message, id)));
     }

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
+
+/**
+ * Stores the wills of a dead gateway in bursts, although they have different publishers: a burst takes a few requests
+ * instead of one for each will. Each parent topic has its own queue, so that one that cannot be stored does not hold
+ * the others back. The memory limit of the {@link LmqMessageStore} includes waiting wills. Guarded by this; bursts
+ * start outside the lock.
+ */
+final class WillBursts {
+
+    private static final int MOST_FLIGHTS = 2;
+    private static final int BURSTS_IN_FLIGHT = 4;
+    private static final long MOST_BYTES_IN_BURST = 256 << 10;
+
+    private final Senders senders;
+    private final BurstWriter writer;
+
+    /** The topics with wills that wait or are being stored. */
+    private final Map<String, Backlog> topics = new HashMap<>();
+
+    private static final class Backlog {
+        private final ArrayDeque<Publication> waiting = new ArrayDeque<>();
+        private int flights; // groups of bursts that are being stored
+    }
+
+    WillBursts(Senders senders, BurstWriter writer) {
+        this.senders = senders;
+        this.writer = writer;
+    }
+
+    /** @return false if the message is no such will, or has to be stored alone */
+    boolean offer(Publication publication) {
+        Once once = publication.deduplication();
+        if (once == null
+                || !(once.permit() instanceof FirstWillAttempt)
+                || once.mayBeStored()
+                || publication.hasCopies()
+                || !senders.arrivals().allReadReferences()) {
+            return false;
+        }
+        String topic = publication.original().sender().parent();
+        synchronized (this) {
+            topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
+        }
+        storeWaiting(topic);
+        return true;
+    }
+
+    private void storeWaiting(String topic) {
+        for (List<List<Publication>> flight = take(topic); !flight.isEmpty(); flight = take(topic)) {
+            storeTogether(flight).whenComplete((done, fault) -> {
+                ended(topic);
+                senders.context().scheduler().after(0, () -> storeWaiting(topic)); // limits the stack
+            });
+        }
+    }
+
+    /** The wills of all bursts share the batches. */
+    private CompletionStage<Void> storeTogether(List<List<Publication>> flight) {
+        List<CompletionStage<Void>> results = new ArrayList<>(flight.size());
+        senders.context().batches().sendTogether(() -> {
+            for (List<Publication> burst : flight) {
+                results.add(Stages.start(() -> store(burst), Runnable::run)
+                        .whenComplete((done, fault) -> burst.forEach(each -> each.finish(fault))));
+            }
+        });
+        return Stages.all(results);
+    }
+
+    private CompletionStage<Void> store(List<Publication> burst) {
+        Publication first = burst.get(0);
+        return burst.size() > 1
+                ? writer.store(burst)
+                : senders.store(first).thenCompose(stored -> writer.addToQueuesIfMissing(first, stored));
+    }
+
+    /** Removes the bursts of the next flight; none if it has to wait. Only a full flight follows another at once. */
+    private synchronized List<List<Publication>> take(String topic) {
+        Backlog backlog = topics.get(topic);
+        if (backlog == null
+                || backlog.flights == MOST_FLIGHTS
+                || backlog.waiting.size() < (backlog.flights == 0 ? 1 : BURSTS_IN_FLIGHT * Reference.MOST)) {
+            return List.of();
+        }
+        backlog.flights++;
+        List<List<Publication>> flight = new ArrayList<>();
+        while (flight.size() < BURSTS_IN_FLIGHT && !backlog.waiting.isEmpty()) {
+            flight.add(removeFirstThatFit(backlog.waiting));
+        }
+        return flight;
+    }
+
+    private static List<Publication> removeFirstThatFit(ArrayDeque<Publication> waiting) {
+        List<Publication> burst = new ArrayList<>();
+        Set<QueueName> queues = new HashSet<>();
+        int nameBytes = 0;
+        long bytes = 0;
+        while (!waiting.isEmpty() && burst.size() < Reference.MOST) {
+            Publication next = waiting.getFirst();
+            for (QueueName queue : next.queues()) {
+                nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
+            }
+            bytes += next.weight();
+            if (!burst.isEmpty() && (bytes > MOST_BYTES_IN_BURST || !DispatchLists.fit(queues.size(), nameBytes))) {
+                break;
+            }
+            burst.add(waiting.removeFirst());
+        }
+        return burst;
+    }
+
+    private synchronized void ended(String topic) {
+        topics.computeIfPresent(
+                topic, (name, backlog) -> --backlog.flights == 0 && backlog.waiting.isEmpty() ? null : backlog);
+    }
+}
