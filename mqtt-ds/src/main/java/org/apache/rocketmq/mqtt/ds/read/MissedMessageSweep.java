@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -20,14 +21,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Looks for messages in the subscribed queues that no gateway announced. Checks all queues when notices may have been
  * lost: after a link was restored, a gateway died or dropped notices, or others may have declared this one dead. Otherwise
- * it follows a {@link SweepPlan}. One round runs at a time, with a limited number of requests. Owned by the scheduler's
- * thread.
+ * it follows a {@link SweepPlan}. One round runs at a time, with a limited number of requests. After its first
+ * checks, it respects the {@link WillPriority}. Owned by the scheduler's thread.
  */
 public final class MissedMessageSweep implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedMessageSweep.class);
     private static final int MAX_REQUESTS = 64;
     private static final long PAUSE_MILLIS = 20;
+    private static final long PAUSE_FOR_WILLS_MILLIS = 1_000;
     private static final long LEASE_MILLIS = 500;
 
     /** An arrival may be announced this long after the message was stored. */
@@ -40,6 +42,7 @@ public final class MissedMessageSweep implements AutoCloseable {
     private final Meters.Counter found;
     private final SweepPlan plan;
     private volatile List<RepeatingTask> tasks = List.of();
+    private volatile WillPriority wills = new WillPriority(() -> false);
     private boolean running;
     private boolean isUrgentDue; // after the running round
     private List<Node> knownNodes = List.of();
@@ -56,6 +59,9 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     public void start(Nodes nodes, Peers peers, long everyMillis) {
         plan.startWith(cluster.brokers());
+        if (nodes instanceof WillBacklog backlog) {
+            wills = new WillPriority(backlog::hasDueWills);
+        }
         tasks = List.of(
                 scheduler.every(everyMillis, this::startRegularRound),
                 scheduler.every(LEASE_MILLIS, () -> onLease(nodes.isLeaseSure())));
@@ -79,6 +85,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean isAnyGone = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (isAnyGone) {
+            wills.onGatewayDeath(System.nanoTime(), running);
             checkAll();
         }
     }
@@ -112,9 +119,17 @@ public final class MissedMessageSweep implements AutoCloseable {
             while (requests.size() < MAX_REQUESTS && round.hasNext()) {
                 requests.add(check(round.next()));
             }
-            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> run(round)));
+            Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> resume(round)));
         } else if (isUrgentDue) {
             startUrgentRound();
+        }
+    }
+
+    private void resume(Iterator<Check> round) {
+        if (round.hasNext() && wills.mustChecksWait(System.nanoTime())) {
+            scheduler.after(PAUSE_FOR_WILLS_MILLIS, () -> resume(round));
+        } else {
+            run(round);
         }
     }
 

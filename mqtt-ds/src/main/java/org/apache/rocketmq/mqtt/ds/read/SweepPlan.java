@@ -64,15 +64,25 @@ final class SweepPlan {
         }
     }
 
-    /** All queues at the suspect brokers. Those that cannot be asked yet stay suspect. */
+    /**
+     * All queues at the suspect brokers, the likeliest first: those that had messages there, then those of filters, then
+     * those of clients. Brokers that cannot be asked yet stay suspect.
+     */
     synchronized List<Check> takeUrgent(Collection<Broker> brokers) {
         suspect.retainAll(brokers);
         List<Check> checks = new ArrayList<>();
+        List<Check> ofFilters = new ArrayList<>();
+        List<Check> ofClients = new ArrayList<>();
         for (Broker broker : brokers) {
             if (broker.isKnown() && suspect.remove(broker)) {
-                queues.forEach(queue -> checks.add(new Check(queue, broker, false)));
+                for (SubscribedQueue queue : queues) {
+                    List<Check> quiet = LmqNames.isOfClient(queue.name().value()) ? ofClients : ofFilters;
+                    (queue.readers().containsKey(broker) ? checks : quiet).add(new Check(queue, broker, false));
+                }
             }
         }
+        checks.addAll(ofFilters);
+        checks.addAll(ofClients);
         return checks;
     }
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The live nodes, as the {@link RoutePoller} last received them. Its thread calls the listeners. Reads never wait. */
-final class MetaNodes implements Nodes {
+final class MetaNodes implements Nodes, WillBacklog {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaNodes.class);
 
@@ -19,6 +20,7 @@ final class MetaNodes implements Nodes {
     private final NodeLease lease;
     private final MetaDuties duties;
     private volatile ClusterState clusterState = ClusterState.UNKNOWN;
+    private volatile boolean hasDueWills;
 
     // guarded by this
     private final List<Runnable> listeners = new ArrayList<>();
@@ -47,6 +49,15 @@ final class MetaNodes implements Nodes {
     @Override
     public boolean isLeaseSure() {
         return lease.isSure();
+    }
+
+    @Override
+    public boolean hasDueWills() {
+        return hasDueWills;
+    }
+
+    void setHasDueWills(boolean hasAny) {
+        hasDueWills = hasAny;
     }
 
     @Override

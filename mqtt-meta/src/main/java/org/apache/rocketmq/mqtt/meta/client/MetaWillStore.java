@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
@@ -30,23 +32,31 @@ import org.slf4j.LoggerFactory;
 final class MetaWillStore implements WillStore, UntriedWills {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
-    private static final int PAGE_BYTES = 8 << 10;
     private static final long REPEAT_NANOS = 30_000_000_000L;
 
     /** More would wait in the queues of the broker and the metadata, before the requests of connected clients. */
-    static final int MAX_PUBLISHING = 100;
+    static final Window NARROW = new Window(100, 8 << 10);
+
+    /** For wills that need no search. The store of messages takes hundreds of them in a few requests. */
+    private static final Window WIDE = new Window(300, 64 << 10);
 
     /** A will that takes longer may have a topic that cannot be stored, and must not hold the others back. */
     private static final long SLOW_NANOS = 2_000_000_000L;
 
+    /** While so many wills are being stored, those that are done within {@link #GATHER_MILLIS} share log entries. */
+    private static final int MANY = 10;
+
+    private static final long GATHER_MILLIS = 250;
+
     private final MetaOperations meta;
     private final String node;
     private final LongSupplier incarnation;
+    private final Scheduler scheduler;
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
 
     // guarded by this
     private final Map<Claim, Long> reportedAt = new HashMap<>();
-    /** The wills that were just reported and are not published yet, with the time of the report. */
+    /** The wills that were just reported and are not stored yet, with the time of the report. */
     private final Map<Claim, Long> publishing = new HashMap<>();
 
     private final Set<Claim> untried = new HashSet<>();
@@ -56,11 +66,19 @@ final class MetaWillStore implements WillStore, UntriedWills {
     private long afterEpoch;
 
     private boolean querying;
+    private Window window = NARROW;
 
-    MetaWillStore(MetaOperations meta, String node, LongSupplier incarnation) {
+    /** Completes when the wills that were just stored are to be marked as published; null if none waits. */
+    private @Nullable CompletableFuture<Void> gathering;
+
+    /** The next page is read while fewer wills are being stored. */
+    record Window(int wills, int pageBytes) {}
+
+    MetaWillStore(MetaOperations meta, String node, LongSupplier incarnation, Scheduler scheduler) {
         this.meta = meta;
         this.node = node;
         this.incarnation = incarnation;
+        this.scheduler = scheduler;
     }
 
     @Override
@@ -76,23 +94,25 @@ final class MetaWillStore implements WillStore, UntriedWills {
     /** Queries the next wills that are due to this node, if there is room for them. */
     void query() {
         long after;
+        int pageBytes;
         synchronized (this) {
             if (querying || listeners.isEmpty()) {
                 return;
             }
             long now = System.nanoTime();
             publishing.values().removeIf(at -> now - at > SLOW_NANOS);
-            if (publishing.size() >= MAX_PUBLISHING) {
+            if (publishing.size() >= window.wills()) {
                 return;
             }
             querying = true;
             after = afterEpoch;
+            pageBytes = window.pageBytes();
             if (after == 0) {
                 found.clear();
             }
         }
         CompletionStage<Answer> unused = meta.ask(
-                        new Query.DueWills(node, incarnation.getAsLong(), after, PAGE_BYTES, true))
+                        new Query.DueWills(node, incarnation.getAsLong(), after, pageBytes, true))
                 .whenComplete(this::found);
     }
 
@@ -112,6 +132,10 @@ final class MetaWillStore implements WillStore, UntriedWills {
         boolean isLast = page.isLast() || page.wills().isEmpty();
         synchronized (this) {
             querying = false;
+            window = !page.wills().isEmpty()
+                            && untriedEpochs.size() == page.wills().size()
+                    ? WIDE
+                    : NARROW;
             afterEpoch = isLast
                     ? 0
                     : page.wills().get(page.wills().size() - 1).claim().epoch();
@@ -162,14 +186,35 @@ final class MetaWillStore implements WillStore, UntriedWills {
 
     @Override
     public CompletionStage<Void> published(DueWill will) {
-        return meta.done(new Command.WillPublished(will.claim())).thenRun(() -> {
-            if (makesRoom(will)) {
-                query();
-            }
-        });
+        boolean makesRoom;
+        CompletionStage<Void> gathered;
+        synchronized (this) {
+            boolean wasReported = publishing.remove(will.claim()) != null;
+            makesRoom = wasReported && publishing.size() == window.wills() - 1;
+            gathered = wasReported && (gathering != null || publishing.size() >= MANY)
+                    ? gather()
+                    : CompletableFuture.completedStage(null);
+        }
+        if (makesRoom) {
+            query();
+        }
+        return gathered.thenCompose(done -> meta.done(new Command.WillPublished(will.claim())))
+                .thenApply(outcome -> null);
     }
 
-    private synchronized boolean makesRoom(DueWill published) {
-        return publishing.remove(published.claim()) != null && publishing.size() == MAX_PUBLISHING - 1;
+    private synchronized CompletionStage<Void> gather() {
+        CompletableFuture<Void> present = gathering;
+        if (present != null) {
+            return present;
+        }
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        gathering = next;
+        scheduler.after(GATHER_MILLIS, () -> {
+            synchronized (this) {
+                gathering = null;
+            }
+            next.complete(null);
+        });
+        return next;
     }
 }

@@ -75,7 +75,7 @@ public final class Metadata implements AutoCloseable {
         RouteReplica replica = new RouteReplica(node);
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler);
         this.meta = new MetaOperations(client, routePoller, new RouteBarrier(transport, meters, scheduler));
-        this.wills = new MetaWillStore(meta, node, lease::incarnation);
+        this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
         this.sessions = new MetaSessionStore(meta, node, lease, wills::report);
         this.retained = new MetaRetainedStore(meta, node, lease);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis());

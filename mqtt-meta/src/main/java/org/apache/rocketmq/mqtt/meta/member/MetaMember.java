@@ -217,7 +217,7 @@ public final class MetaMember implements AutoCloseable {
     }
 
     private void requestChecksums() {
-        if (!followers().isEmpty() && machine.checksums.claimDue()) {
+        if (!followers().isEmpty() && machine.claimChecksums()) {
             CompletionStage<Reply> unused = submit(MetaCodec.ENTRY.encode(StateChecksums.REQUEST))
                     .whenComplete((reply, fault) -> LOG.debug("checksums requested", fault));
         }

@@ -160,6 +160,11 @@ final class MetaStateMachine extends BaseStateMachine {
         return live.clockMillis();
     }
 
+    /** See {@link StateChecksums#claimDue}. The clients and wills of dead nodes go first. */
+    boolean claimChecksums() {
+        return checksums.claimDue(System.nanoTime(), live.state().hasRemainsOfNodes());
+    }
+
     boolean isAnythingDue() {
         return live.state().isAnythingDue(clockMillis());
     }

@@ -40,6 +40,9 @@ final class StateChecksums implements AutoCloseable {
     private static final int KEPT = 8;
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A will that cannot be stored keeps the members busy without end. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** Limits the checksums of a large state to one percent of a core. */
     private static final int PAUSE_FACTOR = 100;
 
@@ -105,10 +108,13 @@ final class StateChecksums implements AutoCloseable {
         listener.run();
     }
 
-    /** Whether a leader should append a request now. If so, the next one is due later. */
-    boolean claimDue() {
-        long now = System.nanoTime();
-        if (isReading || now - dueAt < 0) {
+    /**
+     * Whether a leader should append a request now. If so, the next one is due later.
+     *
+     * @param isBusy whether more urgent work needs the processors of all members
+     */
+    boolean claimDue(long now, boolean isBusy) {
+        if (isReading || now - dueAt < (isBusy ? MAX_DELAY_NANOS : 0)) {
             return false;
         }
         dueAt = now + MIN_PAUSE_NANOS;

@@ -125,6 +125,12 @@ public final class MetaState implements AutoCloseable {
                 !head.ending.isEmpty() || isDue(Keys.BY_CLAIM_TIME, nowMillis) || isDue(Keys.BY_EXPIRY, nowMillis));
     }
 
+    /** Whether dead nodes have rows left, or wills that were assigned to nodes are not published yet. */
+    public boolean hasRemainsOfNodes() {
+        StateHeader now = head;
+        return !now.ending.isEmpty() || !now.willsToTell.isEmpty();
+    }
+
     private boolean isDue(byte[] kind, long nowMillis) {
         long earliest = store.earliest.of(kind);
         if (earliest > nowMillis) {

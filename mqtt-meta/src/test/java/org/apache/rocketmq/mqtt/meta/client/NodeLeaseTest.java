@@ -9,12 +9,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -45,7 +48,7 @@ final class NodeLeaseTest {
     private static final MetaSettings.Timing TIMING =
             new MetaSettings.Timing(Duration.ofDays(1), Duration.ofSeconds(10), Duration.ofMillis(500), 100_000);
 
-    private static final int MANY = 2 * MetaWillStore.MAX_PUBLISHING + 100;
+    private static final int MANY = 2 * MetaWillStore.NARROW.wills() + 100;
 
     @TempDir
     private Path directory;
@@ -82,6 +85,8 @@ final class NodeLeaseTest {
         expireAll();
 
         Awaitility.await().untilAsserted(() -> assertThat(told).hasSize(1));
+        WillBacklog backlog = (WillBacklog) node.nodes();
+        Awaitility.await().until(backlog::hasDueWills);
         Awaitility.await().untilAsserted(() -> assertThat(matches("t/x")).containsExactly(new TopicFilter("t/+")));
         Throwable fault = catchThrowable(() -> done(node.sessions().write(claim, List.of())));
         assertThat(GatewayException.of(fault).category()).isEqualTo(Category.REFUSED);
@@ -113,8 +118,28 @@ final class NodeLeaseTest {
         awaitPublished(publishWills());
     }
 
+    @Test
+    void marksAllWillsAsPublishedThatWereStoredTogether() {
+        claimManyWithWills();
+        Queue<DueWill> told = new ConcurrentLinkedQueue<>();
+        node.wills().listen(told::add);
+        expireAll();
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> told.size() >= MetaWillStore.NARROW.wills());
+
+        List<CompletionStage<Void>> marks = new ArrayList<>();
+        Awaitility.await().pollInSameThread().atMost(Duration.ofSeconds(60)).until(() -> {
+            for (DueWill will = told.poll(); will != null; will = told.poll()) {
+                marks.add(node.wills().published(will));
+            }
+            return marks.size() >= MANY;
+        });
+        done(Stages.all(marks));
+
+        assertThat(done(node.counts()).dueWills()).isZero();
+    }
+
     private void claimManyWithWills() {
-        Will will = new Will(new TopicName("will"), Payload.ofUtf8("gone"), Qos.AT_LEAST_ONCE, false);
+        Will will = new Will(new TopicName("will"), Payload.of(new byte[500]), Qos.AT_LEAST_ONCE, false); // some pages
         done(Stages.all(IntStream.range(0, MANY)
                 .mapToObj(i -> node.sessions().claim(new ClientId("dev-" + i), true, will))
                 .toList()));

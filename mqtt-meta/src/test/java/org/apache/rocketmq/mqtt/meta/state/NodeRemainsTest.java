@@ -83,6 +83,7 @@ final class NodeRemainsTest {
             result = expire();
             assertThat(RouteReader.latest(state) - before).isLessThanOrEqualTo(NodeRemains.ROWS_PER_ENTRY);
             assertThat(state.isAnythingDue(writer.now)).isEqualTo(result.equals(STILL_ENDING));
+            assertThat(state.hasRemainsOfNodes()).isEqualTo(result.equals(STILL_ENDING) || counts().dueWills() > 0);
         }
     }
 
