@@ -228,6 +228,7 @@ public final class DataServer implements AutoCloseable {
                 metadata.retained(),
                 new LightQueueDispatcher(
                         store::dispatch,
+                        store.references(),
                         queues,
                         this::onArrivalFromService,
                         cluster.routes()::hasLightQueues,

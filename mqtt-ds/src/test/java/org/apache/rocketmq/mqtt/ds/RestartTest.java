@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Queued;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -71,16 +72,16 @@ final class RestartTest {
         StartPoint from =
                 first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
         Subscriber before = open.add(Subscriber.resuming(filter, from, first));
-        send(service, "before");
+        send(service, belowTopic("before"));
         await().atMost(20, SECONDS).until(() -> before.received().size() == 1);
         before.close();
         first.close();
 
-        IntStream.range(0, 20).forEach(i -> send(service, "away " + i));
+        IntStream.range(0, 20).forEach(i -> send(service, belowTopic("away " + i)));
         DataServer second = server(nameServer, metadata);
         Subscriber back = open.add(Subscriber.resuming(filter, from, second));
         await().atMost(20, SECONDS).until(() -> back.received().size() >= 21);
-        send(service, "after");
+        send(service, belowTopic("after"));
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("after"));
         assertThat(back.payloads()).hasSize(22).doesNotHaveDuplicates().contains("away 0", "away 19");
     }
@@ -116,14 +117,14 @@ final class RestartTest {
         StartPoint from =
                 crashing.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
         Subscriber before = open.add(Subscriber.resuming(filter, from, crashing));
-        send(service, "first");
+        send(service, belowTopic("first"));
         await().atMost(20, SECONDS).until(() -> before.received().size() == 1);
         await().atMost(20, SECONDS)
                 .until(() -> bookmarks().entrySet().stream()
                         .anyMatch(entry ->
                                 entry.getKey().startsWith("feed/routed/" + topic + "/") && entry.getValue() == 1));
         Map<String, Long> asOfTheCrash = bookmarks();
-        IntStream.range(0, 20).forEach(i -> send(service, "dispatched " + i));
+        IntStream.range(0, 20).forEach(i -> send(service, belowTopic("dispatched " + i)));
         await().atMost(20, SECONDS).until(() -> before.received().size() == 21);
         before.close();
         crashing.close();
@@ -132,10 +133,88 @@ final class RestartTest {
         restored.saveIf(Map.of(), asOfTheCrash);
         DataServer second = server(nameServer, restored);
         Subscriber back = open.add(Subscriber.resuming(filter, from, second));
-        send(service, "after");
+        send(service, belowTopic("after"));
         await().atMost(20, SECONDS).until(() -> back.payloads().contains("after"));
         assertThat(back.payloads()).hasSize(22).doesNotHaveDuplicates();
         assertThat(meters.count("mqtt_store_searches_found")).isPositive();
+    }
+
+    /** The second gateway has none of the messages in its memory, and finds the references of the first. */
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
+    void readsMessagesOfServicesThroughTheirReferencesAfterACrash() throws Exception {
+        String nameServer = SharedRocketMq.get().namesrvAddr();
+        DefaultMQProducer service = service(nameServer);
+        DataServer crashing = server(nameServer, metadata);
+        TopicFilter filter = new TopicFilter(topic + "/#");
+        routes.add(filter);
+        StartPoint from =
+                crashing.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
+        Subscriber before = open.add(Subscriber.resuming(filter, from, crashing));
+        send(service, belowTopic("first"));
+        await().atMost(20, SECONDS)
+                .until(() -> bookmarks().entrySet().stream()
+                        .anyMatch(entry ->
+                                entry.getKey().startsWith("feed/routed/" + topic + "/") && entry.getValue() == 1));
+        Map<String, Long> asOfTheCrash = bookmarks();
+        MessageExt compressed = serviceMessage("x".repeat(100_000));
+        Map.of(
+                        "originMqttTopic",
+                        topic + "/large",
+                        "qosLevel",
+                        "2",
+                        "mqttExpirySeconds",
+                        "600",
+                        "mqttContentType",
+                        "text")
+                .forEach(compressed::putUserProperty);
+        send(service, compressed);
+        service.send(
+                List.copyOf(IntStream.range(0, 70)
+                        .mapToObj(i -> belowTopic("batch " + i))
+                        .toList()),
+                new MessageQueue(topic, SharedRocketMq.get().brokerName(), 0));
+        await().atMost(20, SECONDS).until(() -> before.received().size() == 72);
+        before.close();
+        crashing.close();
+
+        InMemoryMetadata restored = new InMemoryMetadata(routes);
+        restored.saveIf(Map.of(), asOfTheCrash);
+        DataServer second = server(nameServer, restored);
+        Subscriber back = open.add(Subscriber.resuming(filter, from, second));
+        send(service, belowTopic("after"));
+        await().atMost(20, SECONDS).until(() -> back.payloads().contains("after"));
+
+        assertThat(back.received()).hasSize(73);
+        assertThat(back.received().subList(0, 72).stream()
+                        .map(RestartTest::contentOf)
+                        .toList())
+                .isEqualTo(
+                        before.received().stream().map(RestartTest::contentOf).toList());
+        StoredMessage large = back.stored().stream()
+                .filter(each -> each.message().payload().size() == 100_000)
+                .findFirst()
+                .orElseThrow();
+        assertThat(large.offset()).as("it is a part of a reference").isNegative();
+        assertThat(large.message().qos()).isEqualTo(Qos.EXACTLY_ONCE);
+        QueueName queue = second.queues().queueOf(filter);
+        assertThat(second.inspector()
+                        .waiting(queue, from)
+                        .toCompletableFuture()
+                        .get(20, SECONDS)
+                        .messages())
+                .isEqualTo(73);
+        String id = second.inspector().latest(queue, 100).toCompletableFuture().get(20, SECONDS).stream()
+                .filter(entry -> entry.position() == large.commitLogOffset())
+                .findFirst()
+                .orElseThrow()
+                .id();
+        assertThat(second.archive().find(id).toCompletableFuture().get(20, SECONDS))
+                .hasValueSatisfying(found -> {
+                    assertThat(contentOf(found.message())).isEqualTo(contentOf(large.message()));
+                    assertThat(found.position()).isEqualTo(large.commitLogOffset());
+                    assertThat(found.queues()).contains(queue);
+                });
     }
 
     @Test
@@ -315,6 +394,10 @@ final class RestartTest {
         assertThat(back.payloads()).hasSize(22).containsSubsequence("new 0", "new 1");
     }
 
+    private static List<Object> contentOf(Message message) {
+        return List.of(message.topic(), message.payload().utf8(), message.qos(), message.properties());
+    }
+
     private boolean hasCheckpoint() {
         return bookmarks().keySet().stream().anyMatch(name -> name.startsWith("feed/routed/" + topic + "/"));
     }
@@ -367,6 +450,13 @@ final class RestartTest {
         MessageExt message = new MessageExt();
         message.setTopic(topic);
         message.setBody(body.getBytes(StandardCharsets.UTF_8));
+        return message;
+    }
+
+    /** The gateway of another test, with the filter {@code +}, would store its own copy under the same key. */
+    private MessageExt belowTopic(String body) {
+        MessageExt message = serviceMessage(body);
+        message.putUserProperty("originMqttTopic", topic + "/x");
         return message;
     }
 

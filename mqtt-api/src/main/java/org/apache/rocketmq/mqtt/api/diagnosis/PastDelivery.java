@@ -217,7 +217,8 @@ record PastDelivery(Found message, Evidence evidence) {
     Explanation withoutPlace(Match match) {
         if (!message.isFromGateway()) {
             return match.is(
-                    Verdict.UNKNOWN, "A backend service sent the message. Its copies for devices have other ids.");
+                    Verdict.UNKNOWN,
+                    "A backend service sent the message. In the queues of devices, it has another id.");
         }
         Optional<Change> start = latestStart(match.subscription().filter());
         boolean hadSubscribed =

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 
-/** Handles a message that a backend service sent. */
+/** Handles the messages that backend services sent. */
 interface BackendMessageHandler {
 
     /** Selects messages at the broker. Brokers that cannot filter return others, too. */
@@ -15,6 +13,6 @@ interface BackendMessageHandler {
     /** Name in the saved checkpoints. */
     String name();
 
-    /** Fails if the assignment ends before the message is done. {@code again}: a node may have handled it before. */
-    CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment);
+    /** Begins to handle a consume queue of a broker, from its checkpoint on. */
+    QueueHandler begin(Broker broker, ShardAssignment assignment);
 }

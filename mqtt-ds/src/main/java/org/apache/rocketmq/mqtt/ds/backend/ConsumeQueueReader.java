@@ -2,13 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -53,13 +50,16 @@ final class ConsumeQueueReader {
     private final RecentBatches recent = new RecentBatches();
     private volatile boolean closed;
     private volatile CompletableFuture<Void> handling = CompletableFuture.completedFuture(null);
+    private QueueHandler current;
     private long offset = UNKNOWN;
+    private long checkpointOffset; // may be before the offset while it is before againUntil
     private long generationBase; // Broker.counted(0) in the log generation of the offset
     private long againUntil; // messages before this offset may have been handled
     private int failures;
     private boolean warned;
     private long ownMessagesInARow;
     private boolean letsGather;
+    private boolean hasBacklog;
 
     /** @param start log position to start at without a checkpoint */
     ConsumeQueueReader(
@@ -74,6 +74,7 @@ final class ConsumeQueueReader {
         this.start = start;
         this.context = context;
         this.handler = handler;
+        this.current = handler.begin(queue.broker(), context.assignment());
     }
 
     void step() {
@@ -100,7 +101,9 @@ final class ConsumeQueueReader {
 
     private CompletionStage<Void> read(long at) {
         context.pullTerms().pulls().increment();
-        return source.pull(handler.filter(), at, MAX_MESSAGES_PER_PULL).thenCompose(this::handle);
+        // Pulls that end with a block need fewer references.
+        int max = hasBacklog ? (int) (Dispatch.blockOf(at) + Dispatch.BLOCK_SIZE - at) : MAX_MESSAGES_PER_PULL;
+        return source.pull(handler.filter(), at, max).thenCompose(this::handle);
     }
 
     private CompletionStage<Void> findOffset() {
@@ -113,6 +116,8 @@ final class ConsumeQueueReader {
             }
             againUntil = at.end();
             recent.forgetFrom(at.offset());
+            current = handler.begin(queue.broker(), context.assignment()); // the broker may have lost what it knew
+            checkpointOffset = at.offset();
             moveTo(at.offset());
         });
     }
@@ -142,7 +147,8 @@ final class ConsumeQueueReader {
 
     private void moveTo(long next) {
         offset = next;
-        checkpoint.set(generationBase + next);
+        checkpointOffset = next >= againUntil ? next : Math.max(checkpointOffset, current.checkpointBefore(next));
+        checkpoint.set(generationBase + checkpointOffset);
     }
 
     /** @return completes when all messages are handled and the checkpoint has moved */
@@ -162,6 +168,7 @@ final class ConsumeQueueReader {
         failures = 0;
         warned = false;
         List<MessageExt> messages = response.messages();
+        hasBacklog = false;
         if (messages.isEmpty()) {
             moveTo(next);
             return CompletableFuture.completedStage(null);
@@ -181,6 +188,7 @@ final class ConsumeQueueReader {
         againUntil = Math.max(againUntil, next); // if one fails, all are pulled again
         ownMessagesInARow = handled.isEmpty() ? ownMessagesInARow + messages.size() : 0;
         letsGather = ownMessagesInARow >= OWN_MESSAGES_BEFORE_PAUSES && next >= response.max();
+        hasBacklog = !handled.isEmpty() && next < response.max();
         return Stages.all(handled)
                 .thenRun(() -> pass(next, !handled.isEmpty()))
                 .whenComplete((all, fault) -> done.complete(null));
@@ -191,35 +199,25 @@ final class ConsumeQueueReader {
             return; // the messages are read again, since their copies may be lost
         }
         if (mayHaveCopies) {
-            recent.add(offset, queue.broker().mark(), System.nanoTime());
+            recent.add(checkpointOffset, queue.broker().mark(), System.nanoTime());
         }
         moveTo(next);
     }
 
-    /** Handles the messages at the same time, but those of a FIFO message group one after another. */
     private List<CompletableFuture<Void>> handleAll(List<MessageExt> messages, long againBefore) {
         List<CompletableFuture<Void>> handled = new ArrayList<>();
-        Map<String, CompletableFuture<Void>> lastOfGroup = new HashMap<>();
         for (MessageExt message : messages) {
-            if (MessageCodec.isFromGateway(message)) {
-                continue; // some brokers cannot filter them
+            if (!MessageCodec.isFromGateway(message)) { // some brokers cannot filter them
+                handled.add(handle(message, message.getQueueOffset() < againBefore));
             }
-            boolean again = message.getQueueOffset() < againBefore;
-            String group = message.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
-            CompletableFuture<Void> earlier = group == null ? null : lastOfGroup.get(group);
-            CompletableFuture<Void> done =
-                    earlier == null ? handle(message, again) : earlier.thenCompose(unused -> handle(message, again));
-            if (group != null) {
-                lastOfGroup.put(group, done);
-            }
-            handled.add(done);
         }
+        current.endOfPull();
         return handled;
     }
 
     private CompletableFuture<Void> handle(MessageExt message, boolean again) {
         return CompletableFuture.completedFuture(message)
-                .thenCompose(each -> handler.handle(each, queue.broker(), again, context.assignment()))
+                .thenCompose(each -> current.handle(each, again))
                 .exceptionallyCompose(fault -> skipIfPermanent(message, fault));
     }
 

@@ -43,24 +43,34 @@ record DirectMessageHandler(
     }
 
     @Override
-    public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+    public QueueHandler begin(Broker broker, ShardAssignment assignment) {
+        return new QueueDispatcher(dispatcher, broker, assignment, this::handle);
+    }
+
+    private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
         topics.parents().removeCopiedProperties(stored);
-        CompletionStage<Void> done = retained.store(stored, assignment)
-                .thenCombine(deliver(stored, broker, again, assignment), (kept, delivered) -> null);
+        CompletionStage<Void> done = retained.store(stored, queue.assignment())
+                .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);
         return topics.isRoutedOutsideItsParent(stored)
-                ? done.thenCombine(subscribers.route(stored, broker, again, assignment), (first, routed) -> null)
+                ? done.thenCombine(subscribers.route(stored, again, queue), (first, routed) -> null)
                 : done;
     }
 
-    private CompletionStage<Void> deliver(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+    private CompletionStage<Void> deliver(MessageExt stored, boolean again, QueueDispatcher queue) {
         QueueName addressed = addressedByTopic(stored);
         Set<QueueName> lacking =
-                dispatcher.lacking(stored, broker, true, addressed == null ? Set.of() : Set.of(addressed));
-        Message message = lacking.isEmpty() ? null : MessageCodec.decode(stored);
+                dispatcher.lacking(stored, queue.broker(), true, addressed == null ? Set.of() : Set.of(addressed));
+        boolean matters = !lacking.isEmpty() || (again && mayAddressClient(stored));
+        Message message = matters ? MessageCodec.decode(stored) : null;
         return message == null // it addresses no client, or RoutedMessageHandler counts it as undecodable
                 ? CompletableFuture.completedStage(null)
-                : dispatcher.dispatch(
-                        message, lacking, LightQueueDispatcher.key(name(), broker, stored), again, assignment);
+                : queue.add(name(), stored, message, lacking, again);
+    }
+
+    /** Whether a client may have got the message while it was known. */
+    private static boolean mayAddressClient(MessageExt stored) {
+        return MessageCodec.hasTopicProperty(stored)
+                || MessageCodec.queueNames(stored).stream().anyMatch(MessageCodec::isDirectQueue);
     }
 
     /** The direct queue of the client in the MQTT topic; null if there is none, or the message names such queues. */

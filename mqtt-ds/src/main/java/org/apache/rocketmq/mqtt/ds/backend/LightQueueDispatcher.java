@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -15,15 +17,19 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
-import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
 
-/** Copies messages of backend services into the light queues that lack them. Retries until the brokers are back. */
+/**
+ * Finds the light queues that lack a message of a backend service, and stores what a {@link QueueDispatcher} has planned
+ * for them. Retries until the brokers are back. Any thread.
+ */
 public final class LightQueueDispatcher {
 
     private final QueueStore store;
+    private final ReferenceStore references;
     private final QueueDirectory queues;
     private final ArrivalListener arrivals;
     private final Predicate<String> indexed;
@@ -40,12 +46,14 @@ public final class LightQueueDispatcher {
     /** @param indexed whether brokers add the messages of a topic to light queues */
     public LightQueueDispatcher(
             QueueStore store,
+            ReferenceStore references,
             QueueDirectory queues,
             ArrivalListener arrivals,
             Predicate<String> indexed,
             Scheduler scheduler,
             Meters meters) {
         this.store = store;
+        this.references = references;
         this.queues = queues;
         this.arrivals = arrivals;
         this.indexed = indexed;
@@ -73,15 +81,21 @@ public final class LightQueueDispatcher {
         return lacking;
     }
 
-    /** Names the original message and the handler, but not the queues: they may differ when the copy is repeated. */
-    static String key(String handler, Broker broker, MessageExt stored) {
-        long position = broker.positionOf(stored.getCommitLogOffset());
-        String part = InnerBatches.isPart(stored) ? "." + stored.getQueueOffset() : "";
-        return "feed-" + handler + '-' + position + part + '-' + broker.name();
+    ReferenceStore references() {
+        return references;
+    }
+
+    /** Repeats a request for a message that fails only with RETRY. Fails if the assignment ends before. */
+    <T> CompletionStage<T> untilDone(
+            Message message, ShardAssignment assignment, Supplier<CompletionStage<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        retries.store(message, assignment, true, repeated -> request.get().thenAccept(result::complete), done);
+        return done.thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
     }
 
     /** Completes when the copy is stored or refused for good; fails if the assignment ends before. */
-    CompletionStage<Void> dispatch(
+    CompletionStage<Void> copy(
             Message message, Set<QueueName> missing, String key, boolean again, ShardAssignment assignment) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         // The store may keep the message until after the assignment, so it asks again before it sends.

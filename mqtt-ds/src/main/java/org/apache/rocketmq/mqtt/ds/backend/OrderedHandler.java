@@ -47,7 +47,11 @@ public final class OrderedHandler implements BackendMessageHandler {
     }
 
     @Override
-    public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+    public QueueHandler begin(Broker broker, ShardAssignment assignment) {
+        return (stored, again) -> handle(stored, broker, assignment);
+    }
+
+    private CompletionStage<Void> handle(MessageExt stored, Broker broker, ShardAssignment assignment) {
         QueueAddress queue = new QueueAddress(broker, stored.getTopic(), stored.getQueueId());
         CompletableFuture<Void> handled = new CompletableFuture<>();
         CompletionStage<Void> previous = last.put(queue, handled);

@@ -41,14 +41,18 @@ record RoutedMessageHandler(
     }
 
     @Override
-    public CompletionStage<Void> handle(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+    public QueueHandler begin(Broker broker, ShardAssignment assignment) {
+        return new QueueDispatcher(dispatcher, broker, assignment, this::handle);
+    }
+
+    private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
         topics.parents().removeCopiedProperties(stored);
         return topics.isRoutedOutsideItsParent(stored)
                 ? CompletableFuture.completedStage(null) // DirectMessageHandler routes it
-                : route(stored, broker, again, assignment);
+                : route(stored, again, queue);
     }
 
-    CompletionStage<Void> route(MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
+    CompletionStage<Void> route(MessageExt stored, boolean again, QueueDispatcher queue) {
         Message message = MessageCodec.decode(stored);
         TopicName topic = MessageCodec.topicOf(stored);
         if (message == null || topic == null) {
@@ -63,10 +67,7 @@ record RoutedMessageHandler(
             invalidProperties.increment();
             LOG.warn("topic={} msgId={} is delivered without {}", stored.getTopic(), stored.getMsgId(), fault);
         }
-        Set<QueueName> lacking = dispatcher.lacking(stored, broker, false, queues.routedTo(topic));
-        return lacking.isEmpty()
-                ? CompletableFuture.completedStage(null)
-                : dispatcher.dispatch(
-                        message, lacking, LightQueueDispatcher.key(name(), broker, stored), again, assignment);
+        Set<QueueName> lacking = dispatcher.lacking(stored, queue.broker(), false, queues.routedTo(topic));
+        return queue.add(name(), stored, message, lacking, again);
     }
 }

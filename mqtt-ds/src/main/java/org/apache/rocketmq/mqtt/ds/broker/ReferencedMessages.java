@@ -89,9 +89,9 @@ public record ReferencedMessages(BrokerCalls calls, Broker broker) {
                 .thenAccept(message -> message.ifPresent(each -> found.put(target.logOffset(), each)));
     }
 
-    /** A message of a reference among those that were {@linkplain #read read}; null if it is gone, or does not name the reference. */
+    /** A message of a reference among those that were {@linkplain #read read}; null if it is gone, or another has its place. */
     public static @Nullable MessageExt messageOf(Reference reference, int number, Map<Long, MessageExt> read) {
         MessageExt message = read.get(reference.targets().get(number).logOffset());
-        return message != null && reference.id().equals(Reference.idIn(message)) ? message : null;
+        return message == null ? null : reference.resolve(number, message);
     }
 }

@@ -20,7 +20,7 @@ public final class RequestQueue {
     /** Calls of {@link #startNext} that are not finished. Only the first of them starts requests. */
     private final AtomicInteger calls = new AtomicInteger();
 
-    RequestQueue(int maxRunning) {
+    public RequestQueue(int maxRunning) {
         free = new AtomicInteger(maxRunning);
     }
 

@@ -18,13 +18,13 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An internal message that adds several stored messages of its broker to light queues, in the order of their publisher.
- * See ADR 022.
+ * An internal message that adds stored messages of its broker to light queues, in their order: a burst of one publisher
+ * (ADR 022), or messages of backend services from one consume queue (ADR 004).
  *
  * <p>Subscribers see message number {@code n} at the log position of the reference plus {@code n}. No other message has
  * this position, because every message takes more than {@value #MOST} bytes of the log.
  *
- * @param id as in {@link MessageCodec#idOf}; each of the messages has it in {@link MessageProperties#REFERENCE}
+ * @param id as in {@link MessageCodec#idOf}; each message of a burst has it in {@link MessageProperties#REFERENCE}
  * @param queues for each light queue, a bit for each message that belongs to it
  */
 public record Reference(String id, List<Target> targets, Map<String, Long> queues) {
@@ -34,7 +34,8 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     /** Not a valid topic name, so gateways of all releases skip a message that has it. */
     public static final String NO_TOPIC = "#";
 
-    private static final byte VERSION = 1;
+    private static final byte OF_BURST = 1;
+    private static final byte OF_SERVICES = 2;
 
     /**
      * Where a message is stored.
@@ -42,8 +43,74 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
      * @param queueOffset in the consume queue; -1 if it is not known
      * @param logOffset in the commit log, without the log generation
      * @param bytes approximate size in memory
+     * @param service null for a message of a burst
      */
-    public record Target(String topic, int queueId, long queueOffset, long logOffset, int bytes) {}
+    public record Target(
+            String topic,
+            int queueId,
+            long queueOffset,
+            long logOffset,
+            int bytes,
+            @Nullable OfService service) {
+
+        public Target(String topic, int queueId, long queueOffset, long logOffset, int bytes) {
+            this(topic, queueId, queueOffset, logOffset, bytes, null);
+        }
+
+        /** @param stored without its {@linkplain CopiedProperties#remove copied properties} */
+        public static Target ofService(MessageExt stored, int bytes) {
+            return new Target(
+                    stored.getTopic(),
+                    stored.getQueueId(),
+                    stored.getQueueOffset(),
+                    stored.getCommitLogOffset(),
+                    bytes,
+                    new OfService(fingerprintOf(stored), MessageCodec.hasTopicProperty(stored)));
+        }
+    }
+
+    /**
+     * What readers need to know of a service's message, which cannot name its reference.
+     *
+     * @param fingerprint tells it from a later message at the same offset. Only a reader of the message knows it
+     * @param keepsTopic whether a topic counts that the service has copied. That depends on the gateway's settings
+     */
+    public record OfService(int fingerprint, boolean keepsTopic) {}
+
+    private static int fingerprintOf(MessageExt stored) {
+        return Objects.hash(stored.getStoreTimestamp(), stored.getBodyCRC(), MessageCodec.uniqueKey(stored));
+    }
+
+    private boolean isOfServices() {
+        return targets.get(0).service() != null;
+    }
+
+    /** Equal only for the same messages. Two attempts for a service's message have one id, but may name different ones. */
+    public String contentId() {
+        return isOfServices() ? id + targets.stream().map(Target::logOffset).toList() : id;
+    }
+
+    /** The id by which operators find a message of a service, together with its place in the light queues. */
+    public String idOfPart(int number) {
+        return id + '-' + number;
+    }
+
+    /**
+     * Checks a message that was read at the offset of a target, and removes the properties that a service has copied.
+     *
+     * @return null if it is another message
+     */
+    public @Nullable MessageExt resolve(int number, MessageExt read) {
+        OfService service = targets.get(number).service();
+        if (service == null) {
+            return id.equals(idIn(read)) ? read : null;
+        }
+        if (service.fingerprint() != fingerprintOf(read)) {
+            return null;
+        }
+        CopiedProperties.remove(read, topic -> service.keepsTopic());
+        return read;
+    }
 
     public boolean includes(String queue, int number) {
         return (queues.getOrDefault(queue, 0L) >>> number & 1) != 0;
@@ -95,19 +162,24 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     }
 
     /**
-     * The body: version (1 byte); for each message its topic, queue id (4), queue offset (8), log offset (8) and size (4); the
-     * number of light queues (2), and for each its name and its bits (8).
+     * The body: its kind (1 byte); for each message its topic, queue id (4), queue offset (8), log offset (8), size (4) and,
+     * if it is a service's, {@link OfService} (5); the number of light queues (2), and for each its name and its bits (8).
      */
     public MessageCodec.Encoded encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(isOfServices() ? OF_SERVICES : OF_BURST);
             for (Target target : targets) {
                 out.writeUTF(target.topic());
                 out.writeInt(target.queueId());
                 out.writeLong(target.queueOffset());
                 out.writeLong(target.logOffset());
                 out.writeInt(target.bytes());
+                OfService service = target.service();
+                if (service != null) {
+                    out.writeInt(service.fingerprint());
+                    out.writeBoolean(service.keepsTopic());
+                }
             }
             out.writeShort(queues.size());
             for (Map.Entry<String, Long> queue : queues.entrySet()) {
@@ -134,12 +206,19 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
             return null;
         }
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored.getBody()))) {
-            if (in.readByte() != VERSION) {
+            byte kind = in.readByte();
+            if (kind != OF_BURST && kind != OF_SERVICES) {
                 return null;
             }
             List<Target> targets = new ArrayList<>(size);
             while (targets.size() < size) {
-                targets.add(new Target(in.readUTF(), in.readInt(), in.readLong(), in.readLong(), in.readInt()));
+                targets.add(new Target(
+                        in.readUTF(),
+                        in.readInt(),
+                        in.readLong(),
+                        in.readLong(),
+                        in.readInt(),
+                        kind == OF_BURST ? null : new OfService(in.readInt(), in.readBoolean())));
             }
             Map<String, Long> queues = new LinkedHashMap<>();
             for (int count = in.readUnsignedShort(); count > 0; count--) {

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.inspect;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -15,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
+import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -24,6 +29,9 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
  * topic. Any thread.
  */
 public record MessageFinder(Cluster cluster, ParentTopics parents) implements MessageArchive {
+
+    /** The key in {@link Reference#idOfPart}. */
+    private static final Pattern PART = Pattern.compile("([0-9a-fA-F]{32})-([0-9]{1,2})");
 
     @Override
     public String idOf(TopicName topic, String key) {
@@ -43,24 +51,39 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
         }
         String topic = id.substring(0, dot);
         String key = id.substring(dot + 1);
+        CompletionStage<Optional<Found>> found = find(topic, key, this::read);
+        Matcher part = PART.matcher(key);
+        if (!part.matches()) {
+            return found;
+        }
+        int number = Integer.parseInt(part.group(2));
+        return either(found, find(topic, part.group(1), (broker, position) -> readPart(broker, position, number)));
+    }
+
+    private CompletionStage<Optional<Found>> find(
+            String topic, String key, BiFunction<Broker, Long, CompletionStage<Optional<Found>>> read) {
         CompletionStage<Optional<Found>> found = CompletableFuture.completedStage(Optional.empty());
         for (Broker broker : cluster.expected()) {
-            found = either(found, BrokerQuestion.ask(broker, () -> findAt(broker, topic, key)));
+            found = either(
+                    found,
+                    BrokerQuestion.ask(
+                            broker,
+                            () -> positionAt(broker, topic, key)
+                                    .thenCompose(position -> position.isEmpty()
+                                            ? CompletableFuture.completedStage(Optional.<Found>empty())
+                                            : read.apply(broker, position.get()))));
         }
         return found;
     }
 
-    private CompletionStage<Optional<Found>> findAt(Broker broker, String topic, String key) {
+    private CompletionStage<Optional<Long>> positionAt(Broker broker, String topic, String key) {
         KeyIndex index = cluster.calls().keys();
         if (!broker.hasMaster()) { // the master may have a message that its slave lacks
             return index.findAtSlave(broker, topic, key)
-                    .thenCompose(position ->
-                            read(broker, position.orElseThrow(() -> BrokerQuestion.noAnswer(broker, null))));
+                    .thenApply(
+                            position -> Optional.of(position.orElseThrow(() -> BrokerQuestion.noAnswer(broker, null))));
         }
-        return index.find(broker, topic, key)
-                .thenCompose(position -> position.isEmpty()
-                        ? CompletableFuture.completedStage(Optional.empty())
-                        : read(broker, position.get()));
+        return index.find(broker, topic, key);
     }
 
     /** A broker that has the message outweighs the failures of others. */
@@ -80,6 +103,28 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
             return found.isEmpty() || reference == null
                     ? CompletableFuture.completedStage(found)
                     : referenced(found.get(), broker, reference).thenApply(Optional::of);
+        });
+    }
+
+    /** A message of a service, as the reference at a position has added it to light queues. */
+    private CompletionStage<Optional<Found>> readPart(Broker broker, long position, int number) {
+        return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
+            Reference reference = stored.map(Reference::decode).orElse(null);
+            if (reference == null || number >= reference.targets().size()) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            long addedAt = stored.orElseThrow().getStoreTimestamp();
+            return new ReferencedMessages(cluster.calls(), broker)
+                    .read(List.of(reference.targets().get(number)))
+                    .thenApply(read -> Optional.ofNullable(ReferencedMessages.messageOf(reference, number, read))
+                            .map(MessageCodec::decode)
+                            .map(message -> new Found(
+                                    message,
+                                    broker.name(),
+                                    position + number,
+                                    addedAt,
+                                    queuesOf(reference, number),
+                                    true)));
         });
     }
 
@@ -103,13 +148,21 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
         if (number < 0) {
             return original;
         }
-        Set<QueueName> queues = reference.queues().keySet().stream()
+        return new Found(
+                original.message(),
+                original.broker(),
+                position + number,
+                original.storedAtMillis(),
+                queuesOf(reference, number),
+                true);
+    }
+
+    private static Set<QueueName> queuesOf(Reference reference, int number) {
+        return reference.queues().keySet().stream()
                 .filter(name -> reference.includes(name, number))
                 .map(MessageCodec::queueName)
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
-        return new Found(
-                original.message(), original.broker(), position + number, original.storedAtMillis(), queues, true);
     }
 
     private Optional<Found> found(MessageExt stored, Broker broker, long position) {

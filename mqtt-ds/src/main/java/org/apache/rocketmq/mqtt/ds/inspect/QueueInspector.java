@@ -291,23 +291,28 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
         Reference reference = Reference.decode(stored);
         if (reference == null) {
             return CompletableFuture.completedStage(
-                    entryOf(queue, stored, position).toList());
+                    entryOf(queue, stored, null, position).toList());
         }
         List<Integer> numbers = reference.numbersIn(queue.name());
         return new ReferencedMessages(cluster.calls(), queue.broker())
                 .read(numbers.stream().map(reference.targets()::get).toList())
                 .thenApply(read -> numbers.stream()
                         .flatMap(number -> entryOf(
-                                queue, ReferencedMessages.messageOf(reference, number, read), position + number))
+                                queue,
+                                ReferencedMessages.messageOf(reference, number, read),
+                                reference.targets().get(number).service() == null ? null : reference.idOfPart(number),
+                                position + number))
                         .toList());
     }
 
-    private static Stream<Entry> entryOf(LightQueue queue, @Nullable MessageExt stored, long position) {
+    /** @param id null if the id of the message itself leads to this entry */
+    private static Stream<Entry> entryOf(
+            LightQueue queue, @Nullable MessageExt stored, @Nullable String id, long position) {
         Message message = stored == null || MessageCodec.isCopy(stored) ? null : MessageCodec.decode(stored);
         return stored == null || message == null
                 ? Stream.empty()
                 : Stream.of(new Entry(
-                        MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
+                        id != null ? id : MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
                         message,
                         queue.broker().name(),
                         stored.getStoreTimestamp(),

@@ -198,6 +198,13 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     @Override
+    public boolean isReadByPeer(QueueName queue) {
+        Set<String> readers = new HashSet<>();
+        interested.of(queue, readers::add);
+        return !Collections.disjoint(readers, livingPeers);
+    }
+
+    @Override
     public boolean allReadReferences() {
         return nodes.allSupport(Feature.REFERENCES);
     }

@@ -43,6 +43,11 @@ public interface ArrivalListener {
         return List.of();
     }
 
+    /** Whether another gateway has subscribers of a queue. */
+    default boolean isReadByPeer(QueueName queue) {
+        return false;
+    }
+
     /** Whether all gateways can read a reference in a light queue. */
     default boolean allReadReferences() {
         return false;

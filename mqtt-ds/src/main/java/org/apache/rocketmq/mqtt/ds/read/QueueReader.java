@@ -139,7 +139,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         List<Unresolved> unknown = new ArrayList<>(0);
         List<Reference.Target> targets = new ArrayList<>(0);
         for (Unresolved each : references) {
-            List<Message> known = bursts.find(each.reference.id(), queue.broker());
+            List<Message> known = bursts.find(each.reference.contentId(), queue.broker());
             if (known != null && known.size() == each.reference.targets().size()) {
                 replace(each, entries, known::get);
             } else {

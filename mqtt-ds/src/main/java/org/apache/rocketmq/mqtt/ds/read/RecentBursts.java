@@ -22,9 +22,10 @@ public final class RecentBursts {
 
     private record Key(String id, Broker broker) {}
 
+    /** @param id see {@code Reference.contentId} */
     public synchronized void add(String id, Broker broker, List<Message> messages) {
-        bursts.put(new Key(id, broker), messages);
-        bytes += weightOf(messages);
+        List<Message> replaced = bursts.put(new Key(id, broker), messages);
+        bytes += weightOf(messages) - (replaced == null ? 0 : weightOf(replaced));
         for (Iterator<List<Message>> oldest = bursts.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
             bytes -= weightOf(oldest.next());
         }

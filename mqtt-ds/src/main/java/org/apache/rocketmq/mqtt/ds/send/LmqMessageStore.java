@@ -58,6 +58,7 @@ public final class LmqMessageStore implements MessageStore {
     private final @Nullable ReplicationWaiter replication;
     private final BurstWriter bursts;
     private final WillBursts wills;
+    private final ReferenceStore references;
     private final ReplySender replies;
     private final Tracer tracer;
 
@@ -95,6 +96,7 @@ public final class LmqMessageStore implements MessageStore {
         this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
         this.wills = new WillBursts(senders, bursts);
+        this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
@@ -162,6 +164,11 @@ public final class LmqMessageStore implements MessageStore {
             Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
         dispatched.increment();
         return store(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
+    }
+
+    /** For backend messages that need no {@linkplain #dispatch copy}. */
+    public ReferenceStore references() {
+        return references;
     }
 
     /** Stores an unacknowledged message again, in one queue of its client. Keeps the order per client and topic. */

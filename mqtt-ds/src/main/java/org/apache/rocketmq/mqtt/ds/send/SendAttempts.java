@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,6 +133,18 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         long now = context.pauses().now();
         Map<Broker, Optional<QueueAddress>> brokers = message.possibleBrokers(possibleBrokers(queues, home.broker()));
         return new Search(now, context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+    }
+
+    /** Searches all brokers for a message with a unique key that this sender may have stored. */
+    CompletionStage<Optional<Stored>> find(String sought, Broker likeliest) {
+        TopicQueues known = context.topics().known(key.parent());
+        CompletionStage<TopicQueues> resolved =
+                known == null ? context.topics().resolve(key.parent()) : CompletableFuture.completedStage(known);
+        return resolved.thenCompose(queues -> {
+            Map<Broker, Optional<QueueAddress>> brokers = new LinkedHashMap<>();
+            possibleBrokers(queues, likeliest).forEach(broker -> brokers.put(broker, Optional.empty()));
+            return context.duplicates().find(queues, brokers, key.parent(), hash(), sought);
+        });
     }
 
     /** All brokers, including new and absent ones: the topic's route may be outdated. */

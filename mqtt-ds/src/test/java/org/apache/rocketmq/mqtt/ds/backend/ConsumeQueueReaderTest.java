@@ -81,26 +81,6 @@ final class ConsumeQueueReaderTest {
     }
 
     @Test
-    void handlesTheMessagesOfAFifoGroupOneAfterAnother() {
-        CompletableFuture<Void> first = new CompletableFuture<>();
-        waits.put("a1", first);
-        ConsumeQueueReader reader = started();
-        queue.add("a1", "a");
-        queue.add("a2", "a");
-        queue.add("b1", "b");
-        queue.wake();
-        assertThat(handled).containsExactly("a1", "b1");
-
-        waits.clear();
-        first.completeExceptionally(new GatewayException(Category.RETRY, "away"));
-        delayed.run();
-
-        assertThat(handled).containsExactly("a1", "b1", "a1", "a2", "b1");
-        assertThat(checkpoint()).isEqualTo(broker.counted(3));
-        assertThat(reader.close().toCompletableFuture()).isCompleted();
-    }
-
-    @Test
     void pullsAMessageAgainAfterATemporaryFailure() {
         faults.put("one", new GatewayException(Category.RETRY, "away"));
         ConsumeQueueReader reader = started();
@@ -272,7 +252,11 @@ final class ConsumeQueueReaderTest {
         }
 
         @Override
-        public CompletionStage<Void> handle(MessageExt stored, Broker at, boolean again, ShardAssignment current) {
+        public QueueHandler begin(Broker at, ShardAssignment current) {
+            return (stored, again) -> handle(stored);
+        }
+
+        private CompletionStage<Void> handle(MessageExt stored) {
             handled.add(stored.getMsgId());
             RuntimeException fault = faults.get(stored.getMsgId());
             if (fault != null) {

@@ -26,6 +26,7 @@ final class FakeConsumeQueue implements ConsumeQueue {
     final Queue<CompletableFuture<PullResponse>> held = new ArrayDeque<>();
     final Queue<PullResponse> answers = new ArrayDeque<>(); // returned first
     int pulls;
+    int mostPerPull = Integer.MAX_VALUE;
     private final Broker broker;
     private long commitLogEnd;
 
@@ -41,14 +42,6 @@ final class FakeConsumeQueue implements ConsumeQueue {
         store(message);
     }
 
-    /** Stores a FIFO message. The held pull goes on. */
-    void add(String id, String group) {
-        MessageExt message = new MessageExt();
-        message.setMsgId(id);
-        MessageAccessor.putProperty(message, "__SHARDINGKEY", group);
-        add(message);
-    }
-
     void storeOfDevice() {
         MessageExt message = new MessageExt();
         MessageAccessor.putProperty(message, MessageProperties.GATEWAY, "1");
@@ -60,7 +53,8 @@ final class FakeConsumeQueue implements ConsumeQueue {
         wake();
     }
 
-    private void add(MessageExt message) {
+    /** Stores a message. The held pull goes on. */
+    void add(MessageExt message) {
         message.setQueueOffset(messages.size());
         message.setCommitLogOffset(commitLogEnd);
         commitLogEnd += MESSAGE_BYTES;
@@ -94,8 +88,9 @@ final class FakeConsumeQueue implements ConsumeQueue {
         }
         int end = messages.size();
         if (offset < end) {
-            List<MessageExt> found = List.copyOf(messages.subList((int) offset, end));
-            return CompletableFuture.completedStage(new PullResponse(Outcome.FOUND, found, end, 0, end));
+            int next = (int) Math.min(end, offset + Math.min(max, mostPerPull));
+            List<MessageExt> found = List.copyOf(messages.subList((int) offset, next));
+            return CompletableFuture.completedStage(new PullResponse(Outcome.FOUND, found, next, 0, end));
         }
         if (offset > end) {
             return CompletableFuture.completedStage(new PullResponse(Outcome.OFFSET_MOVED, List.of(), end, 0, end));

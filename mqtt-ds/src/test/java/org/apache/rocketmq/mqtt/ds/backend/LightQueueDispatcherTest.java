@@ -42,6 +42,7 @@ final class LightQueueDispatcherTest {
                 }
                 return CompletableFuture.failedStage(new GatewayException(why, "away"));
             },
+            new FakeLightQueues(),
             new QueueDirectory(new InMemoryRoutes()),
             (queue, broker, position, content, source) -> {},
             topic -> true,
@@ -95,7 +96,7 @@ final class LightQueueDispatcherTest {
 
     private CompletableFuture<Void> dispatched(QueueName... missing) {
         return dispatcher
-                .dispatch(MESSAGE, Set.of(missing), "key", false, assignment)
+                .copy(MESSAGE, Set.of(missing), "key", false, assignment)
                 .toCompletableFuture();
     }
 }

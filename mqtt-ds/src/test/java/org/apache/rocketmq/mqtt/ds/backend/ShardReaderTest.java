@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -135,9 +134,8 @@ final class ShardReaderTest {
         }
 
         @Override
-        public CompletionStage<Void> handle(
-                MessageExt stored, Broker broker, boolean again, ShardAssignment assignment) {
-            return CompletableFuture.completedStage(null);
+        public QueueHandler begin(Broker broker, ShardAssignment assignment) {
+            return (stored, again) -> CompletableFuture.completedStage(null);
         }
     }
 

@@ -130,6 +130,24 @@ final class CopiedPropertiesTest {
         assertThat(isFromGateway(stored)).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"demo", "archive"})
+    void aReferenceGivesItsReaderTheMessageThatItsWriterSaw(String topic) {
+        MessageExt written = copy(STATE, topic, Map.of());
+        Message expected = asRead(written);
+        Reference sent =
+                new Reference("internal.key", List.of(Reference.Target.ofService(written, 1)), Map.of("%LMQ%a", 1L));
+        Reference reference = Objects.requireNonNull(Reference.decode(stored(sent.encode())));
+
+        MessageExt read = Objects.requireNonNull(reference.resolve(0, copy(STATE, topic, Map.of())));
+
+        assertThat(MessageCodec.isCopy(read)).isFalse();
+        assertThat(MessageCodec.decode(read)).usingRecursiveComparison().isEqualTo(expected);
+        MessageExt another = copy(STATE, topic, Map.of());
+        MessageAccessor.putProperty(another, "UNIQ_KEY", "of-another-message");
+        assertThat(reference.resolve(0, another)).isNull();
+    }
+
     /** The broker's filter must decide in the same way. */
     private static boolean isFromGateway(MessageExt stored) throws Exception {
         Object selected = new SqlFilter()

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message of a backend service, and light queues that lack it: either those of filters, or direct queues of clients.
+ *
+ * @param position log position of the message
+ * @param queues empty if no queue needs the message now
+ * @param again whether a copy or a reference may be stored already
+ * @param done completes when the queues have the message, or it is refused for good
+ */
+record Dispatch(
+        MessageExt stored,
+        long position,
+        String key,
+        Message message,
+        Set<QueueName> queues,
+        boolean again,
+        CompletableFuture<Void> done) {
+
+    /** A reference names only messages of one <em>block</em>: so many offsets, from a multiple of this number on. */
+    static final int BLOCK_SIZE = 32;
+
+    /** The first offset of the block that has an offset of a consume queue. */
+    static long blockOf(long queueOffset) {
+        return queueOffset - queueOffset % BLOCK_SIZE;
+    }
+
+    long block() {
+        return blockOf(stored.getQueueOffset());
+    }
+
+    /** The FIFO message group; null if there is none. */
+    @Nullable
+    String group() {
+        return stored.getProperty(MessageConst.PROPERTY_SHARDING_KEY);
+    }
+
+    Dispatch withAgain(boolean mayBeStored) {
+        return new Dispatch(stored, position, key, message, queues, mayBeStored, done);
+    }
+
+    /** For the queues that a reference has named, but whose entries the broker has dropped. */
+    Dispatch replacing(Set<String> dropped) {
+        Set<QueueName> lacking = new LinkedHashSet<>(queues);
+        lacking.removeIf(queue -> !dropped.contains(queue.value()));
+        return new Dispatch(stored, position, key + "/dropped", message, lacking, true, done);
+    }
+}

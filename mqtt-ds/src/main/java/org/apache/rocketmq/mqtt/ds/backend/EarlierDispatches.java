@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.backend;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
+
+/**
+ * Finds out which messages of a consume queue were added to light queues before, by a gateway that has stopped or by an
+ * attempt without an answer.
+ *
+ * <p>A reference has the key of its first message, and the next run does not know which one that was: pulls end at other
+ * offsets, and subscriptions have changed. So the search covers all earlier messages of the {@linkplain Dispatch#block
+ * block}, also those that no queue needs now. Keeps only the blocks of the last pull. Owned by a {@link QueueDispatcher}.
+ */
+final class EarlierDispatches {
+
+    private final Broker broker;
+    private final ReferenceStore references;
+
+    /** By key. They are searched for only if a queue needs a later message of their block. */
+    private final Map<String, Unsearched> unsearched = new LinkedHashMap<>();
+
+    private final Map<Listed, Entries> listed = new HashMap<>();
+
+    private record Unsearched(long block, ReferenceStore.Sought sought) {}
+
+    /** A message that a reference has added to the queues of filters, or to those of clients. */
+    private record Listed(long logOffset, boolean isDirect) {
+        static Listed of(Dispatch message) {
+            return new Listed(
+                    message.stored().getCommitLogOffset(),
+                    message.queues().stream().anyMatch(queue -> MessageCodec.isDirectQueue(queue.value())));
+        }
+    }
+
+    private record Entries(long block, Set<String> dropped) {}
+
+    EarlierDispatches(Broker broker, ReferenceStore references) {
+        this.broker = broker;
+        this.references = references;
+    }
+
+    void forgetBefore(long block) {
+        unsearched.values().removeIf(each -> each.block < block);
+        listed.values().removeIf(each -> each.block < block);
+    }
+
+    /**
+     * Returns the messages with the queues that still need them. Fails with RETRY, and can then be called again.
+     *
+     * @param messages of one block, and at least one
+     */
+    CompletionStage<List<Dispatch>> check(List<Dispatch> messages) {
+        long block = messages.get(0).block();
+        boolean needsSearch = false;
+        for (Dispatch each : messages) {
+            if (each.again()) {
+                Message message = each.message();
+                ReferenceStore.Sought sought =
+                        new ReferenceStore.Sought(each.key(), message.topic(), message.publisher());
+                unsearched.put(each.key(), new Unsearched(block, sought));
+                needsSearch |= !each.queues().isEmpty() && !listed.containsKey(Listed.of(each));
+            }
+        }
+        CompletionStage<Set<String>> copies = needsSearch ? search(block) : CompletableFuture.completedStage(Set.of());
+        return copies.thenApply(
+                keys -> messages.stream().map(each -> rest(each, keys)).toList());
+    }
+
+    /** Returns the keys that copies have. */
+    private CompletionStage<Set<String>> search(long block) {
+        Map<String, CompletableFuture<Optional<ReferenceStore.Found>>> results = new HashMap<>();
+        unsearched.forEach((key, each) -> {
+            if (each.block == block) {
+                results.put(key, references.find(broker, each.sought).toCompletableFuture());
+            }
+        });
+        return Stages.all(results.values()).thenApply(done -> {
+            unsearched.keySet().removeAll(results.keySet());
+            Set<String> copies = new HashSet<>();
+            results.forEach((key, result) -> result.join().ifPresent(found -> {
+                Reference reference = found.reference();
+                if (reference == null) {
+                    copies.add(key);
+                } else {
+                    note(reference, new Entries(block, found.dropped()));
+                }
+            }));
+            return copies;
+        });
+    }
+
+    private void note(Reference reference, Entries entries) {
+        for (String queue : reference.queues().keySet()) {
+            for (int number : reference.numbersIn(queue)) {
+                long logOffset = reference.targets().get(number).logOffset();
+                listed.put(new Listed(logOffset, MessageCodec.isDirectQueue(queue)), entries);
+            }
+        }
+    }
+
+    /** The store completes a copy that was found, and those of a message with too many queues, which have other keys. */
+    private Dispatch rest(Dispatch message, Set<String> copies) {
+        if (!message.again() || message.queues().isEmpty()) {
+            return message;
+        }
+        Entries entries = listed.get(Listed.of(message));
+        return entries != null
+                ? message.replacing(entries.dropped)
+                : message.withAgain(copies.contains(message.key()) || !ReferenceStore.canName(message.queues()));
+    }
+}
