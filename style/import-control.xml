@@ -48,20 +48,14 @@
     <allow pkg="org.apache.rocketmq.common"/>
     <allow pkg="com.google.gson"/>
 
+    <subpackage name="internal">
+      <allow pkg="io.netty.channel"/>
+    </subpackage>
+
     <!-- The only room that speaks RocketMQ's remoting. -->
     <subpackage name="broker">
       <allow pkg="org.apache.rocketmq.acl.common"/>
-      <!-- Of RocketMQ's listener of connections. -->
-      <allow class="io.netty.channel.Channel"/>
-      <allow class="io.netty.channel.ChannelException"/>
-      <allow class="io.netty.channel.ChannelFuture"/>
-      <allow class="io.netty.channel.ChannelHandlerContext"/>
-      <allow class="io.netty.channel.ChannelInboundHandlerAdapter"/>
-      <allow class="io.netty.channel.ChannelOption"/>
-      <allow class="io.netty.handler.flush.FlushConsolidationHandler"/>
-      <!-- RocketMQ's client cannot compare host names in certificates. -->
-      <allow class="io.netty.handler.ssl.DelegatingSslContext"/>
-      <allow class="io.netty.handler.ssl.SslContext"/>
+      <allow pkg="io.netty"/>
       <allow pkg="org.apache.rocketmq.remoting"/>
       <allow pkg="com.google.common"/>
       <allow pkg="org.apache.rocketmq.logging"/>

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -165,8 +167,14 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
+    ClientLoops clientLoops(Settings settings) {
+        return new ClientLoops(settings.connect());
+    }
+
+    @Bean(destroyMethod = "close")
     DataServer dataServer(
             Settings settings,
+            ClientLoops clientLoops,
             RouteTable routeTable,
             Bookmarks bookmarks,
             RetainedStore retainedStore,
@@ -177,6 +185,7 @@ class GatewayBeans {
             Meters meters) {
         DataServer.Metadata metadata = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
         DataServer server = new DataServer(settings.store(), metadata, scheduler, stalls, traces, meters);
+        server.eventLoops().use(clientLoops.group(), SocketIo.CHANNEL);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
         settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout()));
@@ -385,9 +394,9 @@ class GatewayBeans {
     @Bean(destroyMethod = "close")
     @DependsOn("adminServer")
     MqttServer mqttServer(
-            Settings settings, Ports ports, Peering peering, Nodes nodes, GatewayState stage, WarmUp warmUp) {
+            Settings settings, Ports ports, ClientLoops clientLoops, Peering peering, Nodes nodes, GatewayState stage, WarmUp warmUp) {
         warmUp.await();
-        MqttServer server = new MqttServer(settings.connect(), ports);
+        MqttServer server = new MqttServer(settings.connect(), ports, clientLoops);
         stage.guardedBy(server::guardStatus);
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -342,6 +343,11 @@ public final class DataServer implements AutoCloseable {
         return cause instanceof CompletionException || cause instanceof GatewayException
                 ? fault.getMessage() + ": " + GatewayException.of(cause).getMessage()
                 : String.valueOf(fault.getMessage());
+    }
+
+    /** For the launcher, which names the event loops of the clients. */
+    public EventLoops eventLoops() {
+        return cluster.eventLoops();
     }
 
     public MessageStore store() {

@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Accepts MQTT clients on all configured listeners. One thread calls {@link #start} and {@link #close}; both block.
  *
- * <p>Owns the acceptor thread {@code mqtt-acceptor}, the event loops {@code mqtt-loop-N} and all connections, from
- * start to close.
+ * <p>Owns the acceptor thread {@code mqtt-acceptor} and all connections, from start to close.
  */
 public final class MqttServer implements AutoCloseable {
 
@@ -58,6 +57,7 @@ public final class MqttServer implements AutoCloseable {
 
     private final ConnectSettings settings;
     private final Ports ports;
+    private final @Nullable ClientLoops sharedLoops;
     private final NodeServices node;
     private volatile boolean draining;
     private final ChannelGroup connections = new DefaultChannelGroup("mqtt", GlobalEventExecutor.INSTANCE);
@@ -68,9 +68,16 @@ public final class MqttServer implements AutoCloseable {
     private @Nullable Resources resources;
 
     /** What {@link #start} creates and {@link #close} releases. */
-    private record Resources(Transports transports, EventLoopGroup acceptor, EventLoopGroup workers) {}
+    private record Resources(Transports transports, EventLoopGroup acceptor, ClientLoops workers) {}
 
+    /** A server with event loops of its own. */
     public MqttServer(ConnectSettings settings, Ports ports) {
+        this(settings, ports, null);
+    }
+
+    /** @param sharedLoops serve others too, so they keep running when the server is closed */
+    public MqttServer(ConnectSettings settings, Ports ports, @Nullable ClientLoops sharedLoops) {
+        this.sharedLoops = sharedLoops;
         this.settings = settings;
         this.ports = ports;
         this.node = NodeServices.of(settings, ports);
@@ -84,8 +91,8 @@ public final class MqttServer implements AutoCloseable {
     public void start() {
         Transports transports = new Transports(settings.listeners(), settings.maxPacketSize(), ports.meters());
         EventLoopGroup acceptor = SocketIo.newGroup(1, "mqtt-acceptor");
-        EventLoopGroup workers = SocketIo.newGroup(settings.eventLoops(), "mqtt-loop");
-        resources = new Resources(transports, acceptor, workers);
+        resources = new Resources(transports, acceptor, sharedLoops == null ? new ClientLoops(settings) : sharedLoops);
+        EventLoopGroup workers = resources.workers.group();
         IdentityHashMap<EventExecutor, TlsHandshakeQueue> handshakes = new IdentityHashMap<>();
         workers.forEach(loop -> {
             loops.put(loop, new EventLoopServices(node, loop));
@@ -182,7 +189,7 @@ public final class MqttServer implements AutoCloseable {
     public void close() {
         draining = true;
         Resources current = resources;
-        if (current == null || current.workers.isShuttingDown()) {
+        if (current == null || current.acceptor.isShuttingDown()) {
             return;
         }
         long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
@@ -198,7 +205,9 @@ public final class MqttServer implements AutoCloseable {
         loops.forEach((executor, loop) -> executor.submit(loop::close).awaitUninterruptibly());
         awaitPendingWrites(Math.max(deadline, System.nanoTime() + MIN_WAIT_FOR_WRITES_NANOS));
         current.acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-        current.workers.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        if (sharedLoops == null) {
+            current.workers.close();
+        }
     }
 
     private void drain() {

@@ -9,7 +9,20 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import java.util.ArrayList;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.remoting.RPCHook;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -41,9 +54,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to name servers and brokers, over one connection to each, in the order of the calls. Responses
- * complete on the connection's thread, which callers must not block. Sends and pulls use two clients, so that a backlog
- * of one does not delay the other.
+ * Sends requests to name servers and brokers, over one {@link ServerLink} to each. Responses complete on an event loop,
+ * which callers must not block. Sends and pulls use two clients, so that a backlog of one does not delay the other.
  */
 final class AsyncRemotingClient implements AutoCloseable {
 
@@ -52,68 +64,68 @@ final class AsyncRemotingClient implements AutoCloseable {
         System.setProperty(RemotingCommand.REMOTING_VERSION_KEY, Integer.toString(MQVersion.CURRENT_VERSION));
     }
 
-    /** Limit of concurrent requests, including held pulls. Higher than the number of queues that a node reads. */
-    private static final int MAX_CONCURRENT = 2_000_000;
-
-    /** Requests that follow each other without a pause are written with one system call. */
-    private static final int MOST_WRITTEN_TOGETHER = 64;
-
     /** Time-out of requests that a server answers at once. */
     static final long TIMEOUT_MILLIS = 3_000;
+
+    /** A link needs a request of {@link #call} within twice this time, or it is closed. */
+    static final long IDLE_MILLIS = 40_000;
 
     /** Time-out of {@link #callPatiently}. */
     private static final long PATIENCE_MILLIS = 120_000;
 
-    /** An open request of {@link #callPatiently} counts as a time-out for the {@link DeadConnectionDetector} so often. */
-    private static final long OVERDUE_MILLIS = 5_000;
+    /** Is added to each time-out, as RocketMQ's own client does: brokers count their waits with the same figures. */
+    private static final long GRACE_MILLIS = 1_000;
 
-    private static final Executor WHEN_OVERDUE =
-            CompletableFuture.delayedExecutor(OVERDUE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
-
-    /** Grace period after the time-out of a request; then it fails even if RocketMQ's client never completes it. */
-    private static final long LOST_CALL_MILLIS = 5_000;
-
-    /** The name server, in messages and as key: RocketMQ's client selects one of them. */
+    /** In messages, for whichever name server is asked. */
     private static final String NAME_SERVER = "the name server";
 
-    private static final Logger LOG = LoggerFactory.getLogger(AsyncRemotingClient.class);
-
-    private final NettyRemotingClient client;
     private final List<String> nameServers;
+    private final AtomicInteger nameServer; // index of the one that is asked
     private final Consumer<String> closed;
-    private final LostRequests lost = new LostRequests();
-    private final DeadConnectionDetector deadConnections = new DeadConnectionDetector();
+    private final @Nullable RPCHook signer;
+    private final EventLoopGroup thread;
+    private final ServerLink.Shared shared;
+    private final Map<String, ServerLink> links = new ConcurrentHashMap<>();
     private final AccessDenial accessDenial = new AccessDenial(new LogThrottle(System::nanoTime));
     private volatile boolean isClosed;
 
-    /** @param closed gets a server's address when its connection was closed or is given up, perhaps more than once */
+    /** A client that has only its own thread. */
     AsyncRemotingClient(List<String> nameServers, ClusterAccess access, Consumer<String> closed) {
-        this.nameServers = List.copyOf(nameServers);
-        this.closed = closed;
-        NettyClientConfig config = new NettyClientConfig();
-        config.setClientAsyncSemaphoreValue(MAX_CONCURRENT);
-        config.setDisableNettyWorkerGroup(true);
-        config.setClientWorkerThreads(1);
-        config.setClientCallbackExecutorThreads(1);
-        config.setScanAvailableNameSrv(false);
-        config.setUseTLS(access.tls().isOn());
-        ConnectionListener listener = new ConnectionListener(closed, deadConnections);
-        if (access.tls().isOn()) {
-            access.tls().configureClient();
-            this.client = new TlsRemotingClient(config, listener, access.tls());
-        } else {
-            this.client = new QuickClosingClient(config, listener);
-        }
-        client.setCallbackExecutor(MoreExecutors.newDirectExecutorService());
-        client.updateNameServerAddressList(new ArrayList<>(nameServers)); // the client shuffles the list
-        if (!access.accessKey().isEmpty()) {
-            client.registerRPCHook(
-                    new AclClientRPCHook(new SessionCredentials(access.accessKey(), access.secretKey())));
-        }
+        this(nameServers, access, new EventLoops(), IDLE_MILLIS, closed);
     }
 
-    void start() {
-        client.start();
+    /**
+     * @param closed gets a server's address when its connections have ended, before others are opened
+     * @throws GatewayException FATAL, if a file for TLS cannot be read
+     */
+    AsyncRemotingClient(
+            List<String> nameServers,
+            ClusterAccess access,
+            EventLoops loops,
+            long idleMillis,
+            Consumer<String> closed) {
+        this.nameServers = List.copyOf(nameServers);
+        this.nameServer = new AtomicInteger(ThreadLocalRandom.current().nextInt(Math.max(1, nameServers.size())));
+        this.closed = closed;
+        this.signer = access.accessKey().isEmpty()
+                ? null
+                : new AclClientRPCHook(new SessionCredentials(access.accessKey(), access.secretKey()));
+        Connector connector = new Connector(access.tls());
+        this.thread = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("mqtt-rocketmq", true), NioIoHandler.newFactory());
+        this.shared = new ServerLink.Shared(
+                connector, thread.next(), loops, new DeadConnectionDetector(), idleMillis, this::onEnd);
+    }
+
+    private void onEnd(ServerLink link) {
+        if (link.wasConnected() && !isClosed) {
+            closed.accept(link.address());
+        }
+        int asked = nameServers.indexOf(link.address());
+        if (asked >= 0) {
+            nameServer.compareAndSet(asked, (asked + 1) % nameServers.size());
+        }
+        links.remove(link.address(), link);
     }
 
     /** Calls a name server. If there is no connection to it, tries the next one. */
@@ -125,8 +137,7 @@ final class AsyncRemotingClient implements AutoCloseable {
     private CompletionStage<RemotingCommand> callNameServer(
             int code, @Nullable CommandCustomHeader header, long timeoutMillis, int retries) {
         CompletionStage<RemotingCommand> answer = call(null, code, header, null, timeoutMillis);
-        // RocketMQ's client selects the next name server each time it connects.
-        return retries == 0
+        return retries <= 0
                 ? answer
                 : answer.exceptionallyCompose(fault -> isDisconnected(fault)
                         ? callNameServer(code, header, timeoutMillis, retries - 1)
@@ -143,19 +154,7 @@ final class AsyncRemotingClient implements AutoCloseable {
      * after its time-out, so that repeating it would only add to the load.
      */
     CompletionStage<RemotingCommand> callPatiently(String address, int code, @Nullable CommandCustomHeader header) {
-        AtomicBoolean isOpen = new AtomicBoolean(true); // so that the timer does not keep the response in memory
-        watch(address, isOpen);
-        return call(address, code, header, null, PATIENCE_MILLIS).whenComplete((response, fault) -> isOpen.set(false));
-    }
-
-    private void watch(String address, AtomicBoolean isOpen) {
-        long sinceNanos = System.nanoTime();
-        WHEN_OVERDUE.execute(() -> {
-            if (isOpen.get() && !isClosed) {
-                reconnectIfDead(address, sinceNanos);
-                watch(address, isOpen);
-            }
-        });
+        return call(address, code, header, null, PATIENCE_MILLIS, true);
     }
 
     /** Fails with RETRY if there is no response. The address is null for a name server, and empty if not known. */
@@ -165,48 +164,67 @@ final class AsyncRemotingClient implements AutoCloseable {
             @Nullable CommandCustomHeader header,
             byte @Nullable [] body,
             long timeoutMillis) {
-        if (address != null && address.isEmpty()) { // RocketMQ's client would call a name server
+        return call(address, code, header, body, timeoutMillis, false);
+    }
+
+    private CompletionStage<RemotingCommand> call(
+            @Nullable String address,
+            int code,
+            @Nullable CommandCustomHeader header,
+            byte @Nullable [] body,
+            long timeoutMillis,
+            boolean isPatient) {
+        if (address == null ? nameServers.isEmpty() : address.isEmpty()) {
             return CompletableFuture.failedStage(notSent("the address of the broker is not known"));
         }
-        if (isClosed) { // RocketMQ's client would open a connection for each request
+        if (isClosed) {
             return CompletableFuture.failedStage(notSent("this gateway stops"));
         }
-        String server = address == null ? NAME_SERVER : address;
+        String target = address == null ? nameServers.get(nameServer.get()) : address;
         RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
         // The binary header has only 16 bits for the code.
         request.setSerializeTypeCurrentRPC(code > Short.MAX_VALUE ? SerializeType.JSON : SerializeType.ROCKETMQ);
         request.setBody(body);
-        long sentNanos = System.nanoTime();
-        long lostNanos = sentNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + LOST_CALL_MILLIS);
-        return lost.watch(client.invoke(address, request, timeoutMillis), lostNanos)
-                .handle((response, fault) -> {
-                    if (fault == null) {
-                        deadConnections.answered(server);
-                    } else if (isTimeout(fault)) {
-                        reconnectIfDead(server, sentNanos);
-                    }
-                    if (fault != null || response == null) {
-                        Throwable cause = fault == null ? new IllegalStateException("no answer") : fault;
-                        throw new GatewayException(Category.RETRY, describe(server, code, cause), cause);
-                    }
-                    boolean unused = accessDenial.check(server, code, header, response);
-                    return response;
-                });
+        if (signer != null) {
+            signer.doBeforeRequest(target, request);
+        }
+        long now = System.nanoTime();
+        Pending pending = new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
+        ServerLink link = links.get(target);
+        send(link == null ? links.computeIfAbsent(target, first -> new ServerLink(first, shared)) : link, request, pending);
+        String server = address == null ? NAME_SERVER : address;
+        return pending.answer.handle((response, fault) -> {
+            if (fault != null || response.getCode() == ResponseCode.GO_AWAY) { // a server that stops has done nothing
+                Throwable cause = fault == null ? new RemotingConnectException(target) : Stages.causeOf(fault);
+                throw new GatewayException(Category.RETRY, describe(server, code, cause), cause);
+            }
+            boolean unused = accessDenial.check(server, code, header, response);
+            return response;
+        });
+    }
+
+    /** Messages travel on the caller's event loop. Other requests must not overtake them: they ask what was stored. */
+    private void send(ServerLink link, RemotingCommand request, Pending pending) {
+        switch (request.getCode()) {
+            case RequestCode.SEND_MESSAGE_V2,
+                    RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.PULL_MESSAGE,
+                    RequestCode.VIEW_MESSAGE_BY_ID,
+                    RequestCode.GET_MAX_OFFSET -> link.send(request, pending);
+            default -> link.sendBehind(request, pending);
+        }
+    }
+
+    /** Whether event loops have connections to a server, which end with the main one if that is idle. */
+    boolean isUsedByLoops(String address) {
+        ServerLink link = links.get(address);
+        return link != null && link.hasConnectionsOfLoops();
     }
 
     private static String describe(String server, int code, Throwable cause) {
         return server.equals(NAME_SERVER) && isUnconnected(cause)
-                ? "cannot connect to " + server // the client's own exception would name "null"
+                ? "cannot connect to " + server
                 : "no answer from " + server + " to request " + code + ": " + GatewayException.plainText(cause);
-    }
-
-    private void reconnectIfDead(String server, long sentNanos) {
-        if (deadConnections.timedOut(server, sentNanos, System.nanoTime())) {
-            LOG.warn("{} does not answer, reconnecting", server);
-            List<String> addresses = server.equals(NAME_SERVER) ? nameServers : List.of(server);
-            addresses.forEach(closed);
-            client.closeChannels(addresses);
-        }
     }
 
     private static boolean isTimeout(Throwable fault) {
@@ -224,8 +242,7 @@ final class AsyncRemotingClient implements AutoCloseable {
 
     /** Whether a failed request certainly did not reach the server. */
     static boolean wasNotSent(Throwable fault) {
-        Throwable cause = causeOf(fault);
-        return cause instanceof RemotingConnectException || cause instanceof RemotingTooMuchRequestException;
+        return causeOf(fault) instanceof RemotingConnectException;
     }
 
     /** Whether a request failed because there is no connection, or it was closed. */
@@ -280,48 +297,7 @@ final class AsyncRemotingClient implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        client.shutdown();
-    }
-
-    /**
-     * Reports closed connections and signs of life. Also makes a close discard unsent data: the operating system would keep sending it
-     * for minutes, although the messages were sent again on another connection.
-     */
-    private record ConnectionListener(Consumer<String> closed, DeadConnectionDetector deadConnections)
-            implements ChannelEventListener {
-
-        @Override
-        public void onChannelConnect(String address, Channel channel) {
-            try {
-                channel.config().setOption(ChannelOption.SO_LINGER, 0);
-            } catch (ChannelException e) {
-                LOG.debug("the connection to {} is closed already", address, e);
-                return;
-            }
-            channel.pipeline().addFirst(new FlushConsolidationHandler(MOST_WRITTEN_TOGETHER, true));
-            channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
-                @Override
-                public void channelRead(ChannelHandlerContext context, Object data) {
-                    deadConnections.answered(address); // RocketMQ's client drops late answers without a word
-                    context.fireChannelRead(data);
-                }
-            });
-        }
-
-        @Override
-        public void onChannelClose(String address, Channel channel) {
-            closed.accept(address);
-        }
-
-        @Override
-        public void onChannelException(String address, Channel channel) {
-            closed.accept(address);
-        }
-
-        @Override
-        public void onChannelIdle(String address, Channel channel) {}
-
-        @Override
-        public void onChannelActive(String address, Channel channel) {}
+        links.values().forEach(ServerLink::end);
+        Future<?> unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
+import static org.apache.rocketmq.mqtt.ds.broker.AsyncRemotingClient.IDLE_MILLIS;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +40,7 @@ public final class Cluster implements AutoCloseable {
 
     private final List<String> nameServers;
     private final Scheduler scheduler;
+    private final EventLoops loops = new EventLoops();
     private final AsyncRemotingClient sends;
     private final AsyncRemotingClient pulls;
     private final AsyncRemotingClient names;
@@ -57,6 +60,7 @@ public final class Cluster implements AutoCloseable {
     private volatile boolean nameServerAnswers;
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
+    private volatile @Nullable RepeatingTask keeping;
     private volatile @Nullable RepeatingTask watching;
 
     /** With the default budget for brokers that keep light queues in files. */
@@ -75,8 +79,8 @@ public final class Cluster implements AutoCloseable {
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
-        sends = new AsyncRemotingClient(nameServers, access, this::sendConnectionClosed);
-        pulls = new AsyncRemotingClient(nameServers, access, this::connectionClosed);
+        sends = new AsyncRemotingClient(nameServers, access, loops, IDLE_MILLIS, this::sendConnectionClosed);
+        pulls = new AsyncRemotingClient(nameServers, access, loops, IDLE_MILLIS, this::connectionClosed);
         names = new AsyncRemotingClient(nameServers, access, address -> {});
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
@@ -127,26 +131,25 @@ public final class Cluster implements AutoCloseable {
         brokersAt(address).forEach(Broker::wasAway);
     }
 
-    /** A connection reports an IP address, so an unknown one may belong to any master that is listed by host name. */
     private Stream<Broker> brokersAt(String address) {
-        List<Broker> found = brokers.all().stream()
-                .filter(broker -> broker.address().equals(address))
-                .toList();
-        String port = address.substring(address.lastIndexOf(':') + 1);
-        return found.isEmpty()
-                ? brokers.all().stream().filter(broker -> isHostName(broker.address(), port))
-                : found.stream();
+        return brokers.all().stream().filter(broker -> broker.address().equals(address));
     }
 
-    private static boolean isHostName(String address, String port) {
-        return address.endsWith(":" + port) && address.chars().anyMatch(Character::isLetter);
+    /** While event loops send all messages, the main connection is idle, and the broker would close it. */
+    private void keepConnections() {
+        for (Broker broker : answering()) {
+            if (sends.isUsedByLoops(broker.address())) {
+                CompletionStage<?> unused = calls.admin().probe(broker); // the link notices if it fails
+            }
+        }
+    }
+
+    public EventLoops eventLoops() {
+        return loops;
     }
 
     /** Completes when the brokers are known. Until then, the name server is asked repeatedly. */
     public CompletionStage<Void> start(long refreshMillis) {
-        sends.start();
-        pulls.start();
-        names.start();
         return store.load().thenCompose(loaded -> {
             brokers.restore();
             CompletableFuture<Void> connected = new CompletableFuture<>();
@@ -162,6 +165,7 @@ public final class Cluster implements AutoCloseable {
             if (isReachable()) { // even if a broker did not answer
                 refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
                 saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
+                keeping = scheduler.every(IDLE_MILLIS, this::keepConnections);
                 connected.complete(null);
             } else if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
                 connected.completeExceptionally(fault);
@@ -371,7 +375,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (RepeatingTask task : Arrays.asList(refreshing, saving, watching)) {
+        for (RepeatingTask task : Arrays.asList(refreshing, saving, keeping, watching)) {
             if (task != null) {
                 task.stop();
             }

@@ -21,19 +21,6 @@ public record ClusterAccess(String cluster, String accessKey, String secretKey, 
                 throw new IllegalArgumentException("RocketMQ TLS: files are named, but it is off (expected: on)");
             }
         }
-
-        /**
-         * Configures RocketMQ's client before it is created. The settings are static fields for the whole JVM, so the
-         * system properties {@code tls.client.*} and {@code tls.test.mode.enable} have no effect.
-         */
-        void configureClient() {
-            TlsSystemConfig.tlsTestModeEnable = false;
-            TlsSystemConfig.tlsClientAuthServer = true;
-            TlsSystemConfig.tlsClientTrustCertPath = trust;
-            TlsSystemConfig.tlsClientCertPath = certificate;
-            TlsSystemConfig.tlsClientKeyPath = key;
-            TlsSystemConfig.tlsClientKeyPassword = "";
-        }
     }
 
     @Override

@@ -13,7 +13,6 @@ public final class ClusterInspection implements AutoCloseable {
 
     public ClusterInspection(List<String> nameServers, ClusterAccess access) {
         client = new AsyncRemotingClient(nameServers, access, address -> {});
-        client.start();
     }
 
     /** All masters and slaves that the name server lists, of all clusters. Fails if no name server answers. */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 
 /**
- * Detects connections that are cut without being closed: RocketMQ's client would use them forever. They are dead when
+ * Detects connections that are cut without being closed. They are dead when
  * {@value #MAX_UNANSWERED} requests in a row time out, each sent after the one before had timed out, and nothing
  * arrives meanwhile. A new connection does not help if the server hangs, so the pause between them grows. Thread-safe.
  */
@@ -25,10 +25,13 @@ final class DeadConnectionDetector {
      */
     private record Timeouts(int requests, long lastNanos, int reconnects, long earliestNanos) {}
 
+    /** Whether {@link #answered} may have an effect. Cheap. */
+    boolean hasDoubts() {
+        return !timeouts.isEmpty();
+    }
+
     void answered(String address) {
-        if (!timeouts.isEmpty()) { // avoids the map access for each response
-            timeouts.remove(address);
-        }
+        timeouts.remove(address);
     }
 
     /** A request timed out. Returns whether the connection is dead. Both times are of the same clock. */

@@ -27,7 +27,6 @@ final class AsyncRemotingClientTest {
 
     @BeforeEach
     void start() {
-        client.start();
     }
 
     @AfterEach

@@ -102,7 +102,6 @@ public final class Brokers {
                 client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()));
 
         public Ends() {
-            client.start();
         }
 
         public long of(String address) {

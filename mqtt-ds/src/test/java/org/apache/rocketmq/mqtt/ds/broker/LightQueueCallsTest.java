@@ -54,7 +54,6 @@ final class LightQueueCallsTest {
 
     @BeforeEach
     void start() {
-        client.start();
         broker.listed(Map.of(0L, master.address(), 1L, slave.address()), true);
     }
 

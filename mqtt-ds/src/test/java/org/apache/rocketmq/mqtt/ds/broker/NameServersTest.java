@@ -40,7 +40,6 @@ final class NameServersTest {
 
     private static AsyncRemotingClient clientTo(String... nameServers) {
         AsyncRemotingClient client = new AsyncRemotingClient(List.of(nameServers), TestSettings.OPEN, address -> {});
-        client.start();
         return client;
     }
 

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+
+/**
+ * The requests of one connection that wait for an answer, numbered in the order in which they were written. A server
+ * reads in that order, so each answer, also a late one, shows that it has read all earlier requests. Event loop only.
+ */
+final class OpenRequests {
+
+    private final Map<Integer, Pending> answers = new HashMap<>();
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private int written; // numbers wrap around
+    private int read;
+
+    /** Something that waits for the server. All times are those of {@link System#nanoTime}. */
+    static final class Pending {
+
+        /** A patient request that is open counts as a time-out for the {@link DeadConnectionDetector} so often. */
+        private static final long OVERDUE_NANOS = 5_000_000_000L;
+
+        final CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
+        final long deadlineNanos;
+        final boolean isPatient;
+        private long sinceNanos;
+
+        Pending(long nowNanos, long deadlineNanos, boolean isPatient) {
+            this.sinceNanos = nowNanos;
+            this.deadlineNanos = deadlineNanos;
+            this.isPatient = isPatient;
+        }
+
+        boolean isLate(long nowNanos) {
+            return nowNanos - deadlineNanos >= 0;
+        }
+
+        private boolean expires(long nowNanos, LongConsumer silentSince) {
+            if (isLate(nowNanos) || (isPatient && nowNanos - sinceNanos >= OVERDUE_NANOS)) {
+                silentSince.accept(sinceNanos);
+                sinceNanos = nowNanos;
+            }
+            return isLate(nowNanos);
+        }
+    }
+
+    private record Mark(int number, Pending pending) {}
+
+    /** Returns the number of the request. */
+    int add(Pending request) {
+        answers.put(++written, request);
+        return written;
+    }
+
+    /** The answer is the first response which shows that the server has read all requests so far. */
+    void awaitReading(Pending pending) {
+        marks.add(new Mark(written, pending));
+    }
+
+    /** The number of the latest request. */
+    int written() {
+        return written;
+    }
+
+    /** Whether the server has shown that it has read the request with this number. */
+    boolean isRead(int number) {
+        return read - number >= 0;
+    }
+
+    boolean isEmpty() {
+        return answers.isEmpty() && marks.isEmpty();
+    }
+
+    void answered(RemotingCommand response) {
+        int number = response.getOpaque();
+        read = isRead(number) ? read : number;
+        Pending request = answers.remove(number);
+        while (!marks.isEmpty() && isRead(marks.getFirst().number())) {
+            marks.removeFirst().pending().answer.complete(response);
+        }
+        if (request != null) {
+            request.answer.complete(response);
+        }
+    }
+
+    /** @param silentSince learns of each time-out, with the time since which the server has not answered */
+    List<Pending> removeLate(long nowNanos, LongConsumer silentSince) {
+        List<Pending> late = new ArrayList<>(0);
+        answers.values().removeIf(each -> each.expires(nowNanos, silentSince) && late.add(each));
+        marks.removeIf(each -> each.pending().expires(nowNanos, silentSince) && late.add(each.pending()));
+        return late;
+    }
+
+    List<Pending> removeAll() {
+        List<Pending> all = new ArrayList<>(answers.values());
+        marks.forEach(each -> all.add(each.pending()));
+        answers.clear();
+        marks.clear();
+        return all;
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.internal;
+
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The event loops of the gateway's clients. Work that begins on one of them stays there, since waking another thread
+ * costs more than a message. Thread-safe.
+ */
+public final class EventLoops {
+
+    private volatile EventLoop[] loops = {};
+    private volatile Class<? extends Channel> channel = NioSocketChannel.class;
+
+    /**
+     * @param group must run until the data server is closed
+     * @param type of the connections that its loops can serve
+     */
+    public void use(EventLoopGroup group, Class<? extends Channel> type) {
+        List<EventLoop> all = new ArrayList<>();
+        group.forEach(loop -> all.add((EventLoop) loop));
+        channel = type;
+        loops = all.toArray(EventLoop[]::new);
+    }
+
+    /** Null on any other thread. */
+    public @Nullable EventLoop current() {
+        for (EventLoop loop : loops) {
+            if (loop.inEventLoop()) {
+                return loop;
+            }
+        }
+        return null;
+    }
+
+    public Class<? extends Channel> channel() {
+        return channel;
+    }
+
+    /** Runs a task when the current loop has handled all input that is there; on any other thread, at once. */
+    public void afterInput(Runnable task) {
+        EventLoop loop = current();
+        if (loop == null) {
+            task.run();
+        } else {
+            loop.execute(task);
+        }
+    }
+
+    /** Runs a task later on the current loop, or else on the scheduler. */
+    public void after(long delayMillis, Runnable task, Scheduler otherwise) {
+        EventLoop loop = current();
+        if (loop == null) {
+            otherwise.after(delayMillis, task);
+        } else {
+            Future<?> unused = loop.schedule(() -> loop.execute(task), delayMillis, TimeUnit.MILLISECONDS); // logs faults
+        }
+    }
+}
