@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
-import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -48,7 +46,9 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
+import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
@@ -394,7 +394,13 @@ class GatewayBeans {
     @Bean(destroyMethod = "close")
     @DependsOn("adminServer")
     MqttServer mqttServer(
-            Settings settings, Ports ports, ClientLoops clientLoops, Peering peering, Nodes nodes, GatewayState stage, WarmUp warmUp) {
+            Settings settings,
+            Ports ports,
+            ClientLoops clientLoops,
+            Peering peering,
+            Nodes nodes,
+            GatewayState stage,
+            WarmUp warmUp) {
         warmUp.await();
         MqttServer server = new MqttServer(settings.connect(), ports, clientLoops);
         stage.guardedBy(server::guardStatus);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -59,6 +58,7 @@ import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +135,33 @@ final class PublisherOrderTest {
                     .isSorted()
                     .doesNotHaveDuplicates();
             assertThat(there.stored()).usingRecursiveComparison().isEqualTo(here.stored());
+        }
+    }
+
+    @Test
+    void storesTheMessagesOfOneTopicInBurstsIfTheBrokerMayChangeTheirOrder_MQTT_4_6_0_5() throws Exception {
+        try (TestGateways alone = new TestGateways()) {
+            Gateway gateway = alone.start("c");
+            gateway.server.eventStores().cluster().brokers().forEach(Broker::changedOrder);
+            try (Subscriber subscriber = gateway.subscribe(parent + "/0")) {
+                List<CompletionStage<Void>> waiting = new ArrayList<>();
+                AtomicBoolean isFirst = new AtomicBoolean(true);
+                done(gateway.server.store().appendOnce(message(0, Qos.EXACTLY_ONCE), parent, false, () -> {
+                    for (int i = 1; i <= 128 && isFirst.get(); i++) {
+                        waiting.add(gateway.server.store().append(message(10 * i, Qos.AT_LEAST_ONCE)));
+                    }
+                    isFirst.set(false);
+                    return true;
+                }));
+                done(Stages.all(waiting));
+
+                awaitPayloads(
+                        subscriber,
+                        IntStream.rangeClosed(0, 128)
+                                .mapToObj(i -> Integer.toString(10 * i))
+                                .toList());
+                assertThat(gateway.meters.count("mqtt_store_references")).isEqualTo(2);
+            }
         }
     }
 

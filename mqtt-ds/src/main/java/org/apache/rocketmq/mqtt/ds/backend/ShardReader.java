@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.OwnMessageSkipper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,8 @@ final class ShardReader implements ShardAssignment {
         this.sure = sure;
         this.saver = new CheckpointSaver(checkpoints, this, duty, context.bookmarks(), context.owner());
         ShardContext shard = new ShardContext(
-                ConsumeQueue.at(context.cluster().calls(), context.pullTerms().holdMillis()),
+                OwnMessageSkipper.at(
+                        context.cluster().calls(), context.pullTerms().holdMillis(), context.scheduler()),
                 checkpoints,
                 this,
                 context.scheduler(),

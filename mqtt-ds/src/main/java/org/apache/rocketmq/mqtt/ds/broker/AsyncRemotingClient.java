@@ -1,34 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import com.google.common.util.concurrent.MoreExecutors;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
-import io.netty.handler.flush.FlushConsolidationHandler;
-import java.util.ArrayList;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
-import org.apache.rocketmq.remoting.RPCHook;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
@@ -37,21 +23,19 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
-import org.apache.rocketmq.remoting.ChannelEventListener;
+import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
+import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
 import org.apache.rocketmq.remoting.exception.RemotingTimeoutException;
-import org.apache.rocketmq.remoting.exception.RemotingTooMuchRequestException;
-import org.apache.rocketmq.remoting.netty.NettyClientConfig;
-import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests to name servers and brokers, over one {@link ServerLink} to each. Responses complete on an event loop,
@@ -189,9 +173,13 @@ final class AsyncRemotingClient implements AutoCloseable {
             signer.doBeforeRequest(target, request);
         }
         long now = System.nanoTime();
-        Pending pending = new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
+        Pending pending =
+                new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
         ServerLink link = links.get(target);
-        send(link == null ? links.computeIfAbsent(target, first -> new ServerLink(first, shared)) : link, request, pending);
+        send(
+                link == null ? links.computeIfAbsent(target, first -> new ServerLink(first, shared)) : link,
+                request,
+                pending);
         String server = address == null ? NAME_SERVER : address;
         return pending.answer.handle((response, fault) -> {
             if (fault != null || response.getCode() == ResponseCode.GO_AWAY) { // a server that stops has done nothing

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
-import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 
 /** How to connect to a RocketMQ cluster: the only one if the name is empty, unsigned if the access key is empty. */
 public record ClusterAccess(String cluster, String accessKey, String secretKey, Tls tls) {

@@ -62,7 +62,8 @@ final class Connector {
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                // A close discards unsent data. The system would send it for minutes, after it was sent again elsewhere.
+                // A close discards unsent data. The system would send it for minutes, after it was sent again
+                // elsewhere.
                 .option(ChannelOption.SO_LINGER, 0)
                 .handler(new ChannelInitializer<>() {
                     @Override

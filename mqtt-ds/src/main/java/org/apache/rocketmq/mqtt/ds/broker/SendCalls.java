@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import com.google.common.collect.MapMaker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +37,8 @@ public final class SendCalls {
     private final BrokerConnections connections;
     private final SendMonitor monitor;
     private final Map<Broker, NewLightQueues> newQueues = new ConcurrentHashMap<>();
+    private final Map<QueueAddress, OwnOffsets> ownOffsets =
+            new MapMaker().weakValues().makeMap();
     private volatile @Nullable Function<Broker, NewLightQueues> newQueuesOf;
 
     /** @param properties include UNIQ_KEY */
@@ -62,6 +65,11 @@ public final class SendCalls {
     /** From now on, the first message of a light queue in a file counts as stored only when that queue exists. */
     void awaitNewQueues(Function<Broker, NewLightQueues> ofBroker) {
         newQueuesOf = ofBroker;
+    }
+
+    /** Notes the messages that are stored in a queue from now on, for as long as a caller keeps the result. */
+    OwnOffsets ownOffsetsIn(QueueAddress queue) {
+        return ownOffsets.computeIfAbsent(queue, first -> new OwnOffsets());
     }
 
     private CompletionStage<Boolean> trial(@Nullable QueueAddress queue, long timeoutMillis) {
@@ -147,7 +155,7 @@ public final class SendCalls {
         return SendResult.of(response.getCode(), response.getRemark(), broker.mayUseDLedger);
     }
 
-    private static List<SendResponse> responses(QueueAddress queue, RemotingCommand response, int count) {
+    private List<SendResponse> responses(QueueAddress queue, RemotingCommand response, int count) {
         Broker broker = queue.broker();
         SendResult result = resultOf(broker, response);
         if (result.stored() != IsStored.YES) {
@@ -169,7 +177,12 @@ public final class SendCalls {
         }
         SendResponse last = responses.get(count - 1);
         if (last.position() != UNKNOWN_POSITION && last.queueOffset() >= 0) {
-            broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), System.nanoTime()));
+            long now = System.nanoTime();
+            broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), now));
+            OwnOffsets own = ownOffsets.get(queue);
+            if (own != null && result == SendResult.STORED) {
+                own.stored(last.queueOffset() + 1 - count, count, last.position(), broker.logGeneration(), now);
+            }
         }
         return responses;
     }

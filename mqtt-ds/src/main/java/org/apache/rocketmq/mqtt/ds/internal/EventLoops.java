@@ -7,6 +7,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -56,13 +57,13 @@ public final class EventLoops {
         }
     }
 
-    /** Runs a task later on the current loop, or else on the scheduler. */
-    public void after(long delayMillis, Runnable task, Scheduler otherwise) {
-        EventLoop loop = current();
-        if (loop == null) {
-            otherwise.after(delayMillis, task);
+    /** Runs a task later on a loop from {@link #current}, or on the scheduler if there is none. */
+    public static void after(long delayMillis, Runnable task, @Nullable Executor on, Scheduler otherwise) {
+        if (on instanceof EventLoop loop && !loop.isShuttingDown()) {
+            // Netty logs the exception of an executed task, but not that of a scheduled one.
+            Future<?> unused = loop.schedule(() -> loop.execute(task), delayMillis, TimeUnit.MILLISECONDS);
         } else {
-            Future<?> unused = loop.schedule(() -> loop.execute(task), delayMillis, TimeUnit.MILLISECONDS); // logs faults
+            otherwise.after(delayMillis, task);
         }
     }
 }

@@ -6,10 +6,12 @@ import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 /** Shared by all queue readers of a node. {@code refresh} asks a broker where its commit log ends. */
 record QueueReaderContext(
         Scheduler scheduler,
+        EventLoops loops,
         long holdMillis,
         QueueWindow.Memory memory,
         LmqMeters meters,

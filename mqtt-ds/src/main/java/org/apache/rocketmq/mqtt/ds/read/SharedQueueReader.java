@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.read.QueueReader.ReadResult;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ final class SharedQueueReader implements SharedQueue {
     private volatile boolean closed;
     private volatile boolean hadArrival; // since the last sweep
     private volatile boolean checking; // pulls are not held: the queue may well be empty
+    private volatile @Nullable Executor loop; // of the first publisher, so that the pulls spread over the loops
 
     // Owned by the reading thread:
     private int failures;
@@ -124,6 +127,9 @@ final class SharedQueueReader implements SharedQueue {
     /** False if the reader is closed. For the parameters see {@link ArrivalListener}. */
     boolean onArrival(long position, @Nullable Content content) {
         hadArrival = true;
+        if (loop == null) {
+            loop = context.loops().current();
+        }
         if (position < earliest) {
             readIfIdle(ArrivalListener.UNKNOWN, true); // the reader may start behind the message
         } else {
@@ -152,11 +158,13 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void stepAfterPause() {
-        context.scheduler().after(MEMORY_PAUSE_MILLIS, () -> {
-            if (monitor.endPause(System.nanoTime())) {
-                step();
-            }
-        });
+        EventLoops.after(MEMORY_PAUSE_MILLIS, this::endPause, loop, context.scheduler());
+    }
+
+    private void endPause() {
+        if (monitor.endPause(System.nanoTime())) {
+            step();
+        }
     }
 
     /** The broker lost part of its commit log: offsets have changed, and the current pull is worthless. */
@@ -209,7 +217,7 @@ final class SharedQueueReader implements SharedQueue {
     private void planOverdueCheck() {
         long inMillis = monitor.planCheck(System.nanoTime());
         if (inMillis >= 0) {
-            context.scheduler().after(inMillis, this::replaceOverduePull);
+            EventLoops.after(inMillis, this::replaceOverduePull, loop, context.scheduler());
         }
     }
 

@@ -75,6 +75,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         QueueWindow.Memory memory = new QueueWindow.Memory(settings.windowMemory());
         this.context = new QueueReaderContext(
                 scheduler,
+                cluster.eventLoops(),
                 settings.pullHold().toMillis(),
                 memory,
                 lmqMeters,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
+import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores messages without light queues. Messages that arrive while a queue has {@value #MOST_REQUESTS} requests in
  * flight are sent together as one RocketMQ batch, so that the rate of messages does not depend on the rate of requests.
- * Any thread.
+ * Each event loop counts for itself, so that the answers reach the thread of their clients. Any thread.
  */
 final class BatchSender {
 
@@ -27,14 +29,16 @@ final class BatchSender {
     private static final int MOST_MESSAGES = 256;
 
     private final SendCalls calls;
+    private final EventLoops loops;
     private final long timeoutMillis;
-    private final Map<QueueAddress, Lane> lanes = new ConcurrentHashMap<>();
+    private final Map<LaneKey, Lane> lanes = new ConcurrentHashMap<>();
 
     /** The messages that a thread sends during {@link #sendTogether}. */
     @SuppressWarnings("ThreadLocalUsage") // one for each gateway, and empty between the calls
     private final ThreadLocal<@Nullable Map<QueueAddress, List<Group>>> collected = new ThreadLocal<>();
 
-    BatchSender(SendCalls calls, long timeoutMillis) {
+    BatchSender(SendCalls calls, EventLoops loops, long timeoutMillis) {
+        this.loops = loops;
         this.calls = calls;
         this.timeoutMillis = timeoutMillis;
     }
@@ -49,9 +53,9 @@ final class BatchSender {
         if (together == null && !mayWait) {
             return request(queue, messages);
         }
-        Group group = new Group(messages, bytes, new CompletableFuture<>());
+        Group group = new Group(messages, bytes, mayWait, new CompletableFuture<>());
         if (together == null) {
-            lanes.computeIfAbsent(queue, Lane::new).add(group);
+            laneOf(queue).add(List.of(group));
         } else {
             together.computeIfAbsent(queue, first -> new ArrayList<>()).add(group);
         }
@@ -70,15 +74,27 @@ final class BatchSender {
             task.run();
         } finally {
             collected.set(null);
-            together.forEach((queue, groups) -> {
-                ArrayDeque<Group> unsent = new ArrayDeque<>(groups);
-                while (!unsent.isEmpty()) {
-                    List<Group> next = takeBatch(queue, unsent);
-                    requestFor(queue, next).whenComplete((responses, fault) -> complete(next, responses, fault));
-                }
-            });
+            together.forEach(this::sendAll);
         }
     }
+
+    private void sendAll(QueueAddress queue, List<Group> groups) {
+        if (groups.stream().allMatch(Group::mayWait)) {
+            laneOf(queue).add(groups);
+            return;
+        }
+        ArrayDeque<Group> unsent = new ArrayDeque<>(groups);
+        while (!unsent.isEmpty()) {
+            List<Group> next = takeBatch(queue, unsent);
+            requestFor(queue, next).whenComplete((responses, fault) -> complete(next, responses, fault));
+        }
+    }
+
+    private Lane laneOf(QueueAddress queue) {
+        return lanes.computeIfAbsent(new LaneKey(queue, loops.current()), key -> new Lane(queue));
+    }
+
+    private record LaneKey(QueueAddress queue, @Nullable Executor loop) {}
 
     private CompletionStage<List<SendResponse>> request(QueueAddress queue, List<Content> messages) {
         return messages.size() == 1
@@ -122,7 +138,7 @@ final class BatchSender {
         return groups;
     }
 
-    private record Group(List<Content> messages, long bytes, CompletableFuture<List<SendResponse>> responses) {}
+    private record Group(List<Content> messages, long bytes, boolean mayWait, CompletableFuture<List<SendResponse>> responses) {}
 
     /** The groups for one queue that wait for a request. */
     private final class Lane {
@@ -135,18 +151,23 @@ final class BatchSender {
             this.queue = queue;
         }
 
-        void add(Group group) {
+        void add(List<Group> groups) {
             synchronized (this) {
-                waiting.addLast(group);
+                waiting.addAll(groups);
+                if (waiting.size() > groups.size()) {
+                    return; // they are sent with the first ones, or after them
+                }
             }
-            sendWaiting();
+            loops.afterInput(this::sendWaiting); // other clients of the loop may add theirs
         }
 
         private void sendWaiting() {
-            List<Group> groups = next();
-            if (groups.isEmpty()) {
-                return;
+            for (List<Group> groups = next(); !groups.isEmpty(); groups = next()) {
+                send(groups);
             }
+        }
+
+        private void send(List<Group> groups) {
             requestFor(queue, groups).whenComplete((responses, fault) -> {
                 List<Group> unsent = answered(fault == null);
                 sendWaiting();

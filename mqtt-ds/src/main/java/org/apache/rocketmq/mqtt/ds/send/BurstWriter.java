@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -77,20 +76,20 @@ final class BurstWriter {
     /** Finishes all publications. Fails if the client will send one of them again. */
     CompletionStage<Void> store(List<Publication> burst) {
         String id = senders.settings().dispatchTopic() + '.' + MessageClientIDSetter.createUniqID();
-        List<CompletionStage<Stored>> originals = new ArrayList<>(burst.size());
-        senders.context().batches().sendTogether(() -> {
-            for (Publication each : burst) {
-                Outgoing original = each.original().outgoing();
-                if (original.properties.remove(MessageProperties.DISPATCH_LIST) != null) {
-                    original.properties.put(MessageProperties.REFERENCE, id);
-                }
-                originals.add(senders.submit(each.original().sender(), original));
+        Map<OrderedSender.Key, List<Outgoing>> bySender = new LinkedHashMap<>();
+        CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
+        for (int i = 0; i < originals.length; i++) {
+            Publication.Send send = burst.get(i).original();
+            if (send.outgoing().properties.remove(MessageProperties.DISPATCH_LIST) != null) {
+                send.outgoing().properties.put(MessageProperties.REFERENCE, id);
             }
-        });
-        return Stages.all(originals.stream()
-                        .map(each -> each.<Void>handle((stored, fault) -> null))
-                        .toList())
-                .thenCompose(answered -> addToQueues(id, burst));
+            bySender.computeIfAbsent(send.sender(), first -> new ArrayList<>()).add(send.outgoing());
+            originals[i] = send.outgoing().stored;
+        }
+        senders.context().batches().sendTogether(() -> bySender.forEach(senders::submitAll));
+        return CompletableFuture.allOf(originals)
+                .handle((done, faultOfAny) -> burst) // each message is looked at
+                .thenCompose(answered -> addToQueues(id, answered));
     }
 
     private CompletionStage<Void> addToQueues(String id, List<Publication> burst) {

@@ -81,7 +81,10 @@ public final class LmqMessageStore implements MessageStore {
                 new ConcurrentHashMap<>(),
                 directories.topics(),
                 cluster.calls(),
-                new BatchSender(cluster.calls().sends(), settings.sendTimeout().toMillis()),
+                new BatchSender(
+                        cluster.calls().sends(),
+                        cluster.eventLoops(),
+                        settings.sendTimeout().toMillis()),
                 new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, scheduler, meters),
                 cluster::possible,
                 settings.brokerChoice(),

@@ -79,21 +79,23 @@ final class OrderedSender {
         this.attempts = new SendAttempts(key, context);
     }
 
-    /** Queues a message, and starts the search for it if it may be stored already. False if the sender has ended. */
-    boolean add(Outgoing message) {
-        if (message.needsSearch()) {
-            attempts.searchEarly(message);
+    /** Queues messages, and starts the search for those that may be stored already. False if the sender has ended. */
+    boolean add(List<Outgoing> messages) {
+        for (Outgoing each : messages) {
+            if (each.needsSearch()) {
+                attempts.searchEarly(each);
+            }
         }
         synchronized (this) {
             if (ended) {
                 return false;
             }
-            waiting.addLast(message);
-            if (waiting.size() > 1) {
+            waiting.addAll(messages);
+            if (waiting.size() > messages.size()) {
                 return true;
             }
         }
-        sendFrom(message);
+        sendFrom(messages.get(0));
         return true;
     }
 

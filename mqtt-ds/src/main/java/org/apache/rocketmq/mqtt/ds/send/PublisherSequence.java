@@ -18,9 +18,10 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the messages of one publisher to light queues in its order, across topics. Messages of one topic follow each other
- * to their {@link OrderedSender}. A message of another topic waits until those are stored, and until the other gateways
- * know of them: their subscribers must not read it first. Messages that have gathered meanwhile are stored as one burst.
+ * Adds the messages of one publisher to light queues in its order, across topics. A message waits until the earlier ones
+ * are stored, and one of another topic also until the other gateways know of them: their subscribers must not read it
+ * first. Messages that have gathered meanwhile are stored as one burst. If the broker keeps the order of its requests,
+ * messages of one topic do not wait, but follow each other to their {@link OrderedSender}.
  *
  * <p>Lives while it has messages, or other gateways do not know of them. Guarded by this; one thread at a time runs its
  * steps, outside the lock.
@@ -67,8 +68,11 @@ final class PublisherSequence {
                 return false;
             }
             waiting.addLast(publication);
+            if (waiting.size() > 1) {
+                return true; // the step that takes the first one goes on
+            }
         }
-        run();
+        senders.cluster().eventLoops().afterInput(this::run); // the packets that came with it can join its burst
         return true;
     }
 
@@ -100,7 +104,7 @@ final class PublisherSequence {
             return () -> senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
         }
         List<Publication> burst = storing == 0 ? burst() : List.of();
-        if (!burst.isEmpty() && knownToPeers != null) {
+        if (!burst.isEmpty() && knownToPeers != null && !haveLastQueues(burst)) {
             running = false;
             return null;
         }
@@ -117,17 +121,25 @@ final class PublisherSequence {
         }
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
-        lastQueues = null;
+        if (knownToPeers == null) {
+            lastQueues = next.queues();
+            lastQueues = haveLastQueues(burst) ? lastQueues : null;
+        }
         return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
+    }
+
+    /** Such messages need not wait for other gateways: the light queues themselves keep their order. */
+    private boolean haveLastQueues(List<Publication> burst) {
+        return burst.stream().allMatch(each -> each.queues().equals(lastQueues));
     }
 
     private boolean mustWait(Publication next) {
         return storing > 0
-                ? !next.original().sender().equals(openSender)
+                ? !next.original().sender().equals(openSender) || senders.prefersBurst(next.original())
                 : knownToPeers != null && !next.queues().equals(lastQueues);
     }
 
-    /** The first messages, if they are many enough and have several topics; otherwise none. */
+    /** The first messages, if they are many enough and would need several round trips; otherwise none. */
     private List<Publication> burst() {
         if (waiting.size() < SMALLEST_BURST || !senders.arrivals().allReadReferences()) {
             return List.of();
@@ -153,7 +165,9 @@ final class PublisherSequence {
                 topics.add(each.message().topic());
             }
         }
-        return burst.size() >= SMALLEST_BURST && topics.size() > 1 ? burst : List.of();
+        boolean isFaster = burst.size() >= SMALLEST_BURST
+                && (topics.size() > 1 || senders.prefersBurst(burst.get(0).original()));
+        return isFaster ? burst : List.of();
     }
 
     private static Set<QueueName> queuesOf(List<Publication> burst) {

@@ -78,6 +78,13 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 : takesBatches(home);
     }
 
+    /** Whether only a batch keeps the order of several messages at this message's broker. False if that is not known. */
+    boolean needsBatchForOrder(Outgoing message) {
+        TopicQueues known = context.topics().known(key.parent());
+        QueueAddress home = known == null ? null : home(known, message);
+        return home != null && !home.broker().keepsOrder() && takesBatches(home);
+    }
+
     /** Whether the message can be sent without a request before it. */
     boolean canFollow(Outgoing message, QueueAddress home) {
         return message.canFollow(context.pauses()) && context.placement().isPrepared(home.broker(), message.properties);

@@ -98,6 +98,12 @@ record Senders(
         }
     }
 
+    /** Whether the broker takes only one such message at a time, but many in a burst. */
+    boolean prefersBurst(Send send) {
+        return new SendAttempts(send.sender(), context).needsBatchForOrder(send.outgoing())
+                && arrivals.allReadReferences();
+    }
+
     CompletionStage<Stored> submit(Reference reference, Outgoing outgoing) {
         TopicName key = new TopicName(Reference.keyOf(reference.id()));
         return submit(new OrderedSender.Key(Reference.topicOf(reference.id()), key, null), outgoing);
@@ -105,12 +111,17 @@ record Senders(
 
     /** Stores a message behind the earlier ones of its sender, without an announcement. */
     CompletionStage<Stored> submit(OrderedSender.Key key, Outgoing message) {
+        submitAll(key, List.of(message));
+        return message.stored;
+    }
+
+    /** The same for messages that may be sent together. */
+    void submitAll(OrderedSender.Key key, List<Outgoing> messages) {
         OrderedSender sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
-        while (!sender.add(message)) { // it has just sent its last message
+        while (!sender.add(messages)) { // it has just sent its last message
             context.senders().remove(key, sender);
             sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
         }
-        return message.stored;
     }
 
     /** Stores and announces a message and its copies. Returns where the original is. */

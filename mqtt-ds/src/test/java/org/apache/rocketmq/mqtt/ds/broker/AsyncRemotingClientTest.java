@@ -11,7 +11,6 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Requests to a server that receives data but does not answer, as when the network is interrupted. */
@@ -24,10 +23,6 @@ final class AsyncRemotingClientTest {
     private final List<String> closed = new CopyOnWriteArrayList<>();
     private final AsyncRemotingClient client =
             new AsyncRemotingClient(List.of(server.address()), TestSettings.OPEN, closed::add);
-
-    @BeforeEach
-    void start() {
-    }
 
     @AfterEach
     void close() {

@@ -101,9 +101,6 @@ public final class Brokers {
         private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
                 client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()));
 
-        public Ends() {
-        }
-
         public long of(String address) {
             return Long.parseLong(calls.admin()
                     .runtimeInfo(new Broker("asked", address, null))

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -81,6 +82,7 @@ final class SharedQueueReaderTest {
                 0,
                 new QueueReaderContext(
                         scheduler,
+                        new EventLoops(),
                         HOLD_MILLIS,
                         new QueueWindow.Memory(1_000_000),
                         lmqMeters,

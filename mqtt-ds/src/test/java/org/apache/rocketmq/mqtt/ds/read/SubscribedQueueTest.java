@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -122,6 +123,7 @@ final class SubscribedQueueTest {
                 from,
                 new QueueReaderContext(
                         scheduler,
+                        new EventLoops(),
                         0,
                         new QueueWindow.Memory(1),
                         meters,

@@ -53,7 +53,7 @@ final class OrderedSenderTest {
     void doesNotSendALateMessage() {
         senders.put(KEY, sender);
         Outgoing late = message(0);
-        assertThat(sender.add(late)).isTrue();
+        assertThat(sender.add(List.of(late))).isTrue();
         assertThatThrownBy(late.stored::join).hasMessageContaining("not sent in time");
         assertThat(meters.count("mqtt_store_retries")).isZero();
         assertThat(senders).isEmpty();
@@ -63,8 +63,8 @@ final class OrderedSenderTest {
     void doesNotRetryAMessageThatBecameLate() {
         Outgoing first = message(SECONDS.toNanos(2));
         Outgoing behind = message(0);
-        assertThat(sender.add(first)).isTrue();
-        assertThat(sender.add(behind)).isTrue();
+        assertThat(sender.add(List.of(first))).isTrue();
+        assertThat(sender.add(List.of(behind))).isTrue();
         await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
         await().atMost(20, SECONDS).until(first::isLate);
         delayed.run();
@@ -103,7 +103,7 @@ final class OrderedSenderTest {
                 senders,
                 new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                 calls,
-                new BatchSender(calls.sends(), 1_000),
+                new BatchSender(calls.sends(), cluster.eventLoops(), 1_000),
                 new DuplicateCheck(calls, (broker, topic) -> CompletableFuture.completedStage(null), delayed, meters),
                 List::of,
                 BrokerChoice.FIRST_LEVEL,

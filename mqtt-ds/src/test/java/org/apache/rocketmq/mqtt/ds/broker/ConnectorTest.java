@@ -10,9 +10,8 @@ import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class TlsRemotingClientTest {
+final class ConnectorTest {
 
-    /** RocketMQ's client would only log the error, and connect without TLS. */
     @Test
     void missingFileIsAnError(@TempDir Path folder) {
         String certificate = folder.resolve("gateway.pem").toString();
