@@ -22,10 +22,11 @@ make_work() {
     trap 'exit 130' INT TERM HUP
 }
 
-# Ends processes that the load program has left, because it was killed. Their command lines name the folder.
+# Ends processes that the load program has left, because it was killed. Their arguments or variables name the folder.
 end_all() {
     for process in /proc/[0-9]*; do
-        if { tr '\000' '\n' <"$process/cmdline"; } 2>/dev/null | grep -q "^-Dmqtt.home=$WORK/"; then
+        if cat "$process/cmdline" "$process/environ" 2>/dev/null | tr '\000' '\n' |
+            grep -q -e "^-Dmqtt.home=$WORK/" -e "^BENCH_HOME=$WORK/"; then
             kill -9 "${process#/proc/}" 2>/dev/null
         fi
     done

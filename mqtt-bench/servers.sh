@@ -5,12 +5,19 @@
 
 usage() {
     cat <<'TEXT'
-usage: mqtt-bench/servers.sh FOLDER [--only WORK] [--rounds N] [--warmup SECONDS]
-       (mqtt-bench/bench.sh servers --help lists the work)
+usage: mqtt-bench/servers.sh FOLDER [--short] [--only WORK,...] [--servers NAME,...] [--rocketmq BROKER,...] [...]
+       (mqtt-bench/bench.sh servers --help lists all options, the work and the servers)
 
 Lets all servers do the same work by turns, one at a time, on free ports of 127.0.0.1. Adds the measurements to those in FOLDER,
-and writes FOLDER/table.md and FOLDER/chart.svg. Maven fetches HiveMQ CE and Moquette from Maven Central into
-mqtt-bench/target/servers. Nothing else uses them.
+and writes FOLDER/table.md and FOLDER/chart.svg. Maven fetches RocketMQ, HiveMQ CE and Moquette from Maven Central into
+mqtt-bench/target/servers. Nothing else uses them. mosquitto and RabbitMQ take part if their programs are in PATH.
+RocketMQ opens some ports on all addresses of the host; docs/benchmarks.md shows how to hide them.
+
+  --short                five rounds in about ten minutes, without the RocketMQ SDK and Moquette
+  --rocketmq BROKER,...  the version (5.5.0) or lib/ of a release, which runs with its default settings;
+                         or embedded, the tuned broker of the distribution
+  --baseline FOLDER      also measure this distribution of the gateway, for example an earlier release
+  --distribution FOLDER  measure this distribution, and do not build one
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
 needs: a JDK (17 or later) and Maven 3.8.7 or later
@@ -25,10 +32,25 @@ esac
 RESULTS=$1
 shift
 
+# The load program checks the options. Here they only decide what to build and to fetch.
+BUILD=yes CHOSEN=all ALL=hivemq,moquette BROKERS=5.5.0 previous=''
+for argument in "$@"; do
+    case $argument in
+        --short) ALL=hivemq ;;
+        --distribution) BUILD='' ;;
+    esac
+    case $previous in
+        --servers) CHOSEN=$argument ;;
+        --rocketmq) BROKERS=$argument ;;
+    esac
+    previous=$argument
+done
+[ "$CHOSEN" != all ] || CHOSEN=$ALL
+
 HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
 # shellcheck source-path=SCRIPTDIR source=common.sh
 . "$HERE/common.sh"
-build_gateway
+[ -z "$BUILD" ] || build_gateway
 mkdir -p "$RESULTS" || exit 1
 
 SERVERS=$HERE/target/servers
@@ -43,11 +65,25 @@ fetch() {
         die "cannot fetch $1"
 }
 
-fetch HiveMq
-fetch Moquette
+# fetch_rocketmq VERSION: the jars of a release. The folder gets its name when all are there.
+fetch_rocketmq() {
+    folder=$SERVERS/rocketmq-$1
+    [ ! -d "$folder" ] || return 0
+    say "fetching RocketMQ $1 ..."
+    rm -rf "$folder.part"
+    mvn -B -q -f "$HERE/servers/pom.xml" -P RocketMq dependency:copy-dependencies -Drocketmq.version="$1" -Dfolder="$folder.part" >&2 &&
+        mv "$folder.part" "$folder" ||
+        die "cannot fetch RocketMQ $1"
+}
 
-make_work mqtt-servers "data and logs of the servers"
-MQTT_HOME=$WORK "$DIST/bin/mqtt.sh" archive >/dev/null || say "the gateway starts without an archive of its classes"
+for version in $(printf '%s\n' "$BROKERS" | tr , '\n' | grep -E '^[0-9]+\.[0-9]+\.[0-9]+$'); do
+    fetch_rocketmq "$version"
+done
+case $CHOSEN in *hivemq*) fetch HiveMq ;; esac
+case $CHOSEN in *moquette*) fetch Moquette ;; esac
 
-"$HERE/bench.sh" servers --distribution "$DIST" --libraries "$SERVERS" --work "$WORK" --results "$RESULTS" "$@" &&
+make_work mqtt-servers "logs of the servers"
+
+"$HERE/bench.sh" servers --distribution "$DIST" --libraries "$SERVERS" --work "$WORK" --results "$RESULTS" \
+    --rocketmq "$BROKERS" "$@" &&
     cat "$RESULTS/table.md"

@@ -29,6 +29,22 @@
 
   <profiles>
     <profile>
+      <!-- servers.sh gives the version. The jars in the distribution have other versions of RocketMQ's libraries. -->
+      <id>RocketMq</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.rocketmq</groupId>
+          <artifactId>rocketmq-broker</artifactId>
+          <version>${rocketmq.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.rocketmq</groupId>
+          <artifactId>rocketmq-namesrv</artifactId>
+          <version>${rocketmq.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>HiveMq</id>
       <dependencies>
         <dependency>

@@ -125,6 +125,17 @@ public final class Options {
         return Integer.parseInt(get(name));
     }
 
+    /** The values of an argument that are separated by commas; empty for "all". */
+    public List<String> choices(String name, List<String> allowed) throws UsageException {
+        List<String> values =
+                get(name).equals("all") ? List.of() : List.of(get(name).split(",", -1));
+        if (!allowed.containsAll(values)) {
+            throw new UsageException(
+                    "--" + name + ": " + get(name) + " (expected: all, or some of " + String.join(",", allowed) + ")");
+        }
+        return values;
+    }
+
     /** The absolute path of a folder that exists. */
     public Path folder(String name) throws UsageException {
         Path folder = Path.of(get(name));

@@ -71,11 +71,12 @@ public final class ServerFigures {
         residentBefore = residentMb();
     }
 
-    /** @param messages what the growth of the counters is divided by */
+    /** @param messages what processor time and the growth of the counters are divided by */
     public void end(Report report, long messages) throws IOException {
         if (pid != 0) {
-            double cpu = cpu().minus(cpuBefore).toNanos() * 100.0 / (System.nanoTime() - nanosBefore);
-            report.put("server", "cpu_percent_of_one_core", cpu);
+            double cpuNanos = (double) cpu().minus(cpuBefore).toNanos();
+            report.put("server", "cpu_percent_of_one_core", cpuNanos * 100 / (System.nanoTime() - nanosBefore));
+            report.put("server", "cpu_per_message_us", cpuNanos / 1000 / Math.max(1, messages));
             report.put("server", "resident_mb_before", residentBefore);
             report.put("server", "resident_mb_after", residentMb());
         }
@@ -92,7 +93,7 @@ public final class ServerFigures {
     }
 
     private double residentMb() throws IOException {
-        if (pid == 0) {
+        if (pid == 0 || !Files.isDirectory(Path.of("/proc"))) {
             return 0;
         }
         return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()

@@ -46,11 +46,15 @@ public record StoredTest(boolean retained) implements Scenario {
                 int each = options.number("messages");
                 long all = (long) topics * each;
                 clients.connectSubscribers();
-                double live = progress.phase("live", all, all, () -> clients.publishToEachTopic(each));
+                double live = options.on("no-live")
+                        ? 0
+                        : progress.phase("live", all, all, () -> clients.publishToEachTopic(each));
                 clients.disconnectSubscribers();
                 progress.phase("published while away", all, 0, () -> clients.publishToEachTopic(each));
                 double offline = progress.phase("drained", 0, all, clients::connectSubscribers);
-                report.put("drain", "offline_to_live", offline / live);
+                if (live > 0) {
+                    report.put("drain", "offline_to_live", offline / live);
+                }
             }
             figures.end(report, clients.published());
             clients.describeAfterFaults(report);

@@ -31,9 +31,10 @@ public final class DifferencesTest implements Scenario {
         if (!options.get("port").isEmpty()) {
             compare(runningGateways(options), given, options, report);
         } else if (options.number("gateways") == 1) {
-            try (ServerProcess gateway = ServerProcess.start(Server.GATEWAY, options)) {
-                compare(List.of(onLoopback(gateway.port())), given, options, report);
-                gateway.keepLogs(options.folder("work"));
+            Distribution distribution = new Distribution(options.folder("distribution"));
+            try (Processes processes = new Processes(options.folder("work"), "gateway")) {
+                int port = distribution.startEmbedded(processes).port();
+                compare(List.of(onLoopback(port)), given, options, report);
             }
         } else {
             try (Cluster cluster = Cluster.start(options, options.number("gateways"), 1)) {

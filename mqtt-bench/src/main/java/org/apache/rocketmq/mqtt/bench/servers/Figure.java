@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 enum Figure {
     MEDIAN("median", "latency", "end to end", "p50_us"),
     P99("99th percentile", "latency", "end to end", "p99_us"),
+    PROCESSOR_TIME("processor time for a message, without RocketMQ", "server", "", "cpu_per_message_us"),
     CONNACK_MEDIAN("CONNACK, median", "latency", "connack", "p50_us"),
     CONNACK_P99("CONNACK, 99th percentile", "latency", "connack", "p99_us"),
     DELIVERED("delivered", "rate", "", "received_per_second"),
@@ -34,22 +35,21 @@ enum Figure {
         return report.number(table, row, column);
     }
 
-    private boolean isTime() {
+    /** Whether a lower value is better. */
+    boolean isTime() {
         return column.endsWith("_us");
     }
 
-    /** How many times as fast as the gateway the other server is. */
-    double speed(double other, double gateway) {
-        return isTime() ? gateway / other : other / gateway;
+    /** Whether it means the same for all servers. The gateway's processor time lacks that of its broker. */
+    boolean isComparable() {
+        return this != PROCESSOR_TIME;
     }
 
-    /** The median with the range of the rounds, for example "1.5 ms (0.9–1.6)" or "4,200/s (4,000–4,300)". */
+    /** For example "1.5 ms (0.90–1.6)" or "4,200/s (4,000–4,300)". */
     String text(Spread spread) {
-        return number(spread.median()) + (isTime() ? " ms" : "/s") + " (" + number(spread.lowest()) + "–"
-                + number(spread.highest()) + ")";
-    }
-
-    private String number(double value) {
-        return Spread.rounded(isTime() ? value / 1000 : value);
+        if (this == PROCESSOR_TIME) {
+            return spread.text(1, " µs");
+        }
+        return isTime() ? spread.text(1000, " ms") : spread.text(1, "/s");
     }
 }

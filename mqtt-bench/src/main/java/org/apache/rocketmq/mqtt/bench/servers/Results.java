@@ -6,7 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,30 +21,50 @@ import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 final class Results {
     private static final String FILE = "measurements.csv";
 
-    /** Whether a server has just started or has worked for a while. */
+    /** How long a server has worked before a measurement. */
     enum State {
+        /** It has just started. */
         COLD,
-        WARM
+        /** It has done this work for a while. */
+        WARM,
+        /** It has done all kinds of work, and is not restarted between the rounds. */
+        RUNNING;
+
+        String title() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** A figure of a workload. */
-    record Row(Workload workload, Figure figure) {}
+    record Row(Workload workload, Figure figure, State state) {
+        private static final Comparator<Row> ORDER =
+                Comparator.comparing(Row::workload).thenComparing(Row::figure).thenComparing(Row::state);
+    }
 
     /** @param round measurements of the same round are compared */
-    record Measurement(long round, Server server, Row row, State state, double value) {
+    record Measurement(long round, Column column, Row row, double value) {
+        /** The value of a turn with a fault. */
+        static final double FAILED = Double.NaN;
+
+        /** Lines without a broker are from releases that always used the embedded one. */
         private static Measurement parse(String line) {
             String[] words = line.split(",", -1);
-            Row row = new Row(Workload.valueOf(words[2]), Figure.valueOf(words[3]));
+            Server server = Server.valueOf(words[1]);
+            String usual = server.usesRocketMq() ? Column.EMBEDDED : "";
             return new Measurement(
                     Long.parseLong(words[0]),
-                    Server.valueOf(words[1]),
-                    row,
-                    State.valueOf(words[4]),
+                    new Column(server, words.length > 6 ? words[6] : usual),
+                    new Row(Workload.valueOf(words[2]), Figure.valueOf(words[3]), State.valueOf(words[4])),
                     Double.parseDouble(words[5]));
         }
 
         private String line() {
-            return round + "," + server + "," + row.workload + "," + row.figure + "," + state + "," + value;
+            return round + "," + column.server() + "," + row.workload + "," + row.figure + "," + row.state + "," + value
+                    + "," + column.broker();
+        }
+
+        private boolean hasFailed() {
+            return Double.isNaN(value);
         }
     }
 
@@ -72,30 +94,61 @@ final class Results {
 
     /** What was measured, in the order of the workloads. */
     List<Row> rows() {
-        return Stream.of(Workload.values())
-                .flatMap(workload -> workload.figures().stream().map(figure -> new Row(workload, figure)))
-                .filter(row -> all.stream().anyMatch(one -> one.row.equals(row)))
+        return all.stream().map(Measurement::row).distinct().sorted(Row.ORDER).toList();
+    }
+
+    List<State> states() {
+        return rows().stream().map(Row::state).distinct().sorted().toList();
+    }
+
+    /** The servers that were measured, this gateway first. */
+    List<Column> columns() {
+        return all.stream()
+                .map(Measurement::column)
+                .distinct()
+                .sorted(Column.ORDER)
                 .toList();
     }
 
-    private Map<Long, Double> valuesByRound(Row row, State state, Server server) {
+    private Stream<Measurement> of(Row row, Column column) {
+        return all.stream().filter(one -> one.row.equals(row) && one.column.equals(column));
+    }
+
+    private Map<Long, Double> valuesByRound(Row row, Column column) {
         Map<Long, Double> values = new TreeMap<>();
-        all.stream()
-                .filter(one -> one.row.equals(row) && one.state == state && one.server == server)
-                .forEach(one -> values.put(one.round, one.value));
+        of(row, column).filter(one -> !one.hasFailed()).forEach(one -> values.put(one.round, one.value));
         return values;
     }
 
-    Optional<Spread> measured(Row row, State state, Server server) {
-        return Spread.of(valuesByRound(row, state, server).values());
+    Optional<Spread> measured(Row row, Column column) {
+        return Spread.of(valuesByRound(row, column).values());
     }
 
-    /** How many times as fast as this gateway the other server was in the same round. */
-    Optional<Spread> speed(Row row, State state, Server other) {
-        Map<Long, Double> gateway = valuesByRound(row, state, Server.GATEWAY);
-        Map<Long, Double> speeds = valuesByRound(row, state, other);
-        speeds.keySet().retainAll(gateway.keySet());
-        speeds.replaceAll((round, value) -> row.figure.speed(value, Objects.requireNonNull(gateway.get(round))));
-        return Spread.of(speeds.values());
+    long failures(Row row, Column column) {
+        return of(row, column).filter(Measurement::hasFailed).count();
+    }
+
+    /** The values of one server divided by those of another in the same rounds. */
+    Optional<Spread> ratio(Row row, Column dividend, Column divisor) {
+        Map<Long, Double> divisors = valuesByRound(row, divisor);
+        divisors.values().removeIf(value -> value == 0);
+        Map<Long, Double> ratios = valuesByRound(row, dividend);
+        ratios.keySet().retainAll(divisors.keySet());
+        ratios.replaceAll((round, value) -> value / Objects.requireNonNull(divisors.get(round)));
+        return Spread.of(ratios.values());
+    }
+
+    /** How many times as fast as the reference a server was. */
+    Optional<Spread> speed(Row row, Column column, Column reference) {
+        return row.figure.isTime() ? ratio(row, reference, column) : ratio(row, column, reference);
+    }
+
+    /** The server with the best median; empty if none of them has a figure. */
+    Optional<Column> best(Row row, List<Column> candidates) {
+        Comparator<Column> byMedian = Comparator.comparingDouble(
+                column -> measured(row, column).orElseThrow().median());
+        return candidates.stream()
+                .filter(column -> measured(row, column).isPresent())
+                .min(row.figure.isTime() ? byMedian : byMedian.reversed());
     }
 }

@@ -1,46 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.servers;
 
-import java.nio.file.Path;
-import java.util.List;
-import org.apache.rocketmq.mqtt.bench.load.Options;
-
-/** What is compared. */
+/** What is compared. The files of results contain the names of the constants. */
 enum Server {
-    GATEWAY("this gateway", ""),
-    ROCKETMQ("RocketMQ SDK", ""),
-    HIVEMQ("HiveMQ CE", "HiveMq"),
-    MOQUETTE("Moquette", "Moquette");
+    GATEWAY("gateway", "this gateway"),
+    /** Another distribution of the gateway, for example an earlier release. */
+    BASELINE("baseline", "baseline"),
+    ROCKETMQ("sdk", "RocketMQ SDK"),
+    HIVEMQ("hivemq", "HiveMQ CE"),
+    RABBITMQ("rabbitmq", "RabbitMQ"),
+    MOSQUITTO("mosquitto", "mosquitto"),
+    MOQUETTE("moquette", "Moquette");
 
-    /** As much as the gateway and its RocketMQ have together. */
-    private static final String HEAP = "-Xmx1536m";
-
+    private final String id;
     private final String title;
-    private final String mainClass;
 
-    Server(String title, String mainClass) {
+    Server(String id, String title) {
+        this.id = id;
         this.title = title;
-        this.mainClass = mainClass;
+    }
+
+    /** Its name on the command line. */
+    String id() {
+        return id;
     }
 
     String title() {
         return title;
     }
 
-    /** Whether it is this gateway with its RocketMQ, which the SDK uses directly. */
+    /** Whether its faults fail the comparison. */
     boolean isOwn() {
-        return mainClass.isEmpty();
+        return this == GATEWAY || this == ROCKETMQ;
     }
 
-    /** Starts it in the foreground. The option "libraries" has a folder for each other server, named as its main class. */
-    List<String> command(Options options, Path home, int port) throws Options.UsageException {
-        if (isOwn()) {
-            Path script = options.folder("distribution").resolve("bin/mqtt.sh");
-            return List.of(script.toString(), "start", "--embedded", "--foreground");
-        }
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String classes = options.folder("libraries").resolve(mainClass).toString();
-        // servers.sh finds processes by their home
-        return List.of(java, HEAP, "-Dmqtt.home=" + home, "-cp", classes + ":" + classes + "/*", mainClass, "" + port);
+    boolean usesRocketMq() {
+        return isOwn() || this == BASELINE;
+    }
+
+    /** Whether it becomes faster under load, because a JVM compiles its code. */
+    boolean needsWarmUp() {
+        return this != RABBITMQ && this != MOSQUITTO;
     }
 }

@@ -23,9 +23,16 @@ record Spread(double lowest, double median, double highest) {
         return Optional.of(new Spread(sorted.get(0), median, sorted.get(last)));
     }
 
+    /** The median with its unit, and the range in parentheses. */
+    String text(double divisor, String unit) {
+        return rounded(median / divisor) + unit + " (" + rounded(lowest / divisor) + "–" + rounded(highest / divisor)
+                + ")";
+    }
+
     /** With two digits that count, for example "0.39", "5.7" and "12,000". */
     static String rounded(double value) {
         BigDecimal number = BigDecimal.valueOf(value).round(DIGITS);
-        return String.format(Locale.ROOT, "%,." + Math.max(0, number.scale()) + "f", number);
+        int decimals = number.scale() + DIGITS.getPrecision() - number.precision();
+        return String.format(Locale.ROOT, "%,." + Math.max(0, decimals) + "f", number);
     }
 }

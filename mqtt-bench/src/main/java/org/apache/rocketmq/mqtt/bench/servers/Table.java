@@ -2,47 +2,84 @@
 package org.apache.rocketmq.mqtt.bench.servers;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.bench.servers.Results.Row;
-import org.apache.rocketmq.mqtt.bench.servers.Results.State;
 
-/** Writes the figures of each server in Markdown. */
+/** Writes the figures of each server in Markdown, and the ratios of this gateway to other servers. */
 final class Table {
-    private Table() {}
+    private static final String NOT_MEASURED = "–";
 
-    static String of(Results results) {
-        List<String> heading = new ArrayList<>(List.of("work", "figure", "server"));
-        for (Server server : Server.values()) {
-            heading.add(server.title());
+    /** Like the gateway, these keep the messages of absent clients on disk. */
+    private static final List<Column> RIVALS = List.of(new Column(Server.HIVEMQ), new Column(Server.RABBITMQ));
+
+    private record Field(String heading, Function<Row, String> cell) {}
+
+    private final Results results;
+    private final List<Field> fields = new ArrayList<>();
+
+    private Table(Results results) {
+        this.results = results;
+        fields.add(new Field("work", row -> row.workload().title()));
+        fields.add(new Field("figure", row -> row.figure().title()));
+        if (results.states().size() > 1) {
+            fields.add(new Field("server", row -> row.state().title()));
         }
-        StringBuilder table = new StringBuilder(line(heading))
-                .append("|")
-                .append("---|".repeat(heading.size()))
-                .append('\n');
-        for (Row row : results.rows()) {
-            for (State state : State.values()) {
-                List<String> cells = new ArrayList<>(List.of(
-                        row.workload().title(),
-                        row.figure().title(),
-                        state.name().toLowerCase(Locale.ROOT)));
-                for (Server server : Server.values()) {
-                    cells.add(cell(results, row, state, server));
-                }
-                table.append(line(cells));
+        List<Column> columns = results.columns();
+        columns.forEach(column -> fields.add(new Field(column.title(), row -> measured(row, column))));
+        List<Column> gateways = columns.stream()
+                .filter(column -> column.server() == Server.GATEWAY)
+                .toList();
+        for (Column gateway : gateways) {
+            String name = gateways.size() == 1 ? gateway.server().title() : gateway.title();
+            if (!Collections.disjoint(columns, RIVALS)) {
+                fields.add(new Field(name + " ÷ the better of HiveMQ CE and RabbitMQ", row -> toRivals(row, gateway)));
+            }
+            Column baseline = new Column(Server.BASELINE, gateway.broker());
+            if (columns.contains(baseline)) {
+                fields.add(new Field(
+                        name + " ÷ baseline",
+                        row -> ratio(row, gateway, baseline).orElse(NOT_MEASURED)));
             }
         }
-        return table.toString();
     }
 
-    private static String line(List<String> cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
+    static String of(Results results) {
+        Table table = new Table(results);
+        StringBuilder text = new StringBuilder(table.line(Field::heading))
+                .append("|")
+                .append("---|".repeat(table.fields.size()))
+                .append('\n');
+        results.rows().forEach(row -> text.append(table.line(field -> field.cell.apply(row))));
+        return text.toString();
     }
 
-    private static String cell(Results results, Row row, State state, Server server) {
-        if (!row.workload().suits(server)) {
-            return row.workload().command(server);
+    private String line(Function<Field, String> cell) {
+        return "| " + String.join(" | ", fields.stream().map(cell).toList()) + " |\n";
+    }
+
+    private String measured(Row row, Column column) {
+        if (!row.workload().suits(column.server())) {
+            return row.workload().command(column.server());
         }
-        return results.measured(row, state, server).map(row.figure()::text).orElse("failed");
+        long failures = results.failures(row, column);
+        return results.measured(row, column)
+                .map(spread -> row.figure().text(spread) + (failures == 0 ? "" : ", " + failures + " failed"))
+                .orElse(failures == 0 ? NOT_MEASURED : "failed");
+    }
+
+    private String toRivals(Row row, Column gateway) {
+        if (!row.figure().isComparable()) {
+            return NOT_MEASURED;
+        }
+        return results.best(row, RIVALS)
+                .flatMap(rival -> ratio(row, gateway, rival).map(ratio -> ratio + " of " + rival.title()))
+                .orElse(NOT_MEASURED);
+    }
+
+    private Optional<String> ratio(Row row, Column gateway, Column other) {
+        return results.ratio(row, gateway, other).map(spread -> spread.text(1, ""));
     }
 }

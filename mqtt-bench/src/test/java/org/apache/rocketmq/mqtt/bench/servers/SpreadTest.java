@@ -19,6 +19,7 @@ class SpreadTest {
         assertThat(Spread.rounded(0.00312)).isEqualTo("0.0031");
         assertThat(Spread.rounded(1.25)).isEqualTo("1.3");
         assertThat(Spread.rounded(12_345)).isEqualTo("12,000");
+        assertThat(Spread.rounded(0.5)).isEqualTo("0.50");
         assertThat(Spread.rounded(5)).isEqualTo("5.0");
         assertThat(Spread.rounded(100)).isEqualTo("100");
     }
