@@ -1,78 +1,166 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Archives of loaded classes (class data sharing of the JVM), with which processes start faster. common.sh reads this file. A trial run with all data in
-# memory writes an archive: in the background after the first start, or for a container image with the command "archive". Processes also start without one.
+# Archives of loaded classes, with which processes start faster. From Java 25 on they are AOT caches, which also have profiles of methods (JEP 515), so that
+# the compilers take less time from the first clients. common.sh reads this file. A trial run with its own data and ports writes the archives: in the background
+# after a start, or for a container image with the command "archive". Processes also start without one.
 
-# The archive for the jars of a role. It has another name after a change of Java or of the jars.
+has_aot() { [ "$JAVA_MAJOR" -ge 25 ]; }
+
+# The archive for the jars of a role. It has another name after a change of Java, of the collector or of the jars.
 archive_of() {
     lib=$(lib_of "$1")
-    key=$({ printf '%s\n' "$JAVA_TEXT" && ls "$lib" && cat "$lib"/mqtt-*.jar; } 2>/dev/null | cksum)
-    printf '%s\n' "$RUN/${lib##*/}.${key%% *}.jsa"
+    key=$({ printf '%s\n' "$JAVA_TEXT$(heap_options "$1")" && ls "$lib" && cat "$lib"/mqtt-*.jar; } 2>/dev/null | cksum)
+    if has_aot; then suffix=aot; else suffix=jsa; fi
+    printf '%s\n' "$RUN/${lib##*/}.${key%% *}.$suffix"
 }
 
 lib_of() {
     if [ "$1" = embedded ]; then printf '%s\n' "$INSTALL/lib-embedded"; else printf '%s\n' "$INSTALL/lib"; fi
 }
 
-# Options of the user for class data sharing replace the archives.
+# The JVM option with which a process uses an archive.
+archive_option() {
+    if has_aot; then printf '%s\n' "-XX:AOTCache=$1"; else printf '%s\n' "-XX:SharedArchiveFile=$1"; fi
+}
+
+# Options of the user for class data sharing or an AOT cache replace the archives.
 uses_archives() {
-    case "${MQTT_JAVA_OPTS:-} ${MQTT_META_JAVA_OPTS:-} ${MQTT_EMBEDDED_JAVA_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
-        *-Xshare* | *Archive*) return 1 ;;
+    case "$(user_options gateway) $(user_options meta) $(user_options embedded)" in
+        *-Xshare* | *Archive* | *-XX:AOT* | *ClassList*) return 1 ;;
     esac
 }
 
-# write_archive ROLE: writes the archive unless it exists. Fails if the JVM cannot do that.
-write_archive() {
-    archive=$(archive_of "$1")
-    [ ! -f "$archive" ] || return 0
-    if [ "$1" = embedded ]; then main=embedded.TrialMain log=logback-embedded.xml; else main=launcher.TrialMain log=logback.xml; fi
-    folder=$RUN/$MAIN-trial
-    rm -rf "$folder"
-    mkdir -p "$folder" || return
+# ---- the trial run --------------------------------------------------------------------------------------------------
+
+OWNER='' # the process after whose end the trial run takes no further step
+is_wanted() { [ -z "$OWNER" ] || kill -0 "$OWNER" 2>/dev/null; }
+
+# begin_trial ROLE ARGUMENT...: starts Java in the background, with the lowest priority and the jars of a role
+begin_trial() {
+    is_wanted || return
+    trial=$1
+    shift
+    if [ "$trial" = embedded ]; then log=logback-embedded.xml; else log=logback.xml; fi
+    if has_aot; then
+        # The cache would otherwise contain machine code, which crashes on a processor with fewer instructions.
+        set -- -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching "$@"
+    else
+        set -- -XX:TieredStopAtLevel=1 "$@"
+    fi
     # The options are several words.
     # shellcheck disable=SC2046
-    nice -n 19 "$JAVA" -Dmqtt.role="$MAIN-trial" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$folder" $(newer_java_options) $(common_options) -Xmx512m \
-        -XX:TieredStopAtLevel=1 -Dlogback.configurationFile="$(conf_file $log)" -XX:ArchiveClassesAtExit="$folder/classes" \
-        -cp "$(lib_of "$1")/*" "org.apache.rocketmq.mqtt.$main" "$folder/data" >"$folder/out" 2>&1 </dev/null &
-    printf '%s\n' $! >"$(pid_file "$MAIN-trial")"
-    if wait $! && [ -s "$folder/classes" ]; then
-        rm -f "${archive%.*.jsa}".*.jsa
-        mv "$folder/classes" "$archive"
+    nice -n 19 "$JAVA" -Dmqtt.role="$trial-trial" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$TRIAL" $(newer_java_options) $(common_options "$trial") \
+        $(heap_options "$trial") -Xmx512m -XX:ErrorFile="$TRIAL/crash" -Dlogback.configurationFile="$(conf_file $log)" -cp "$(lib_of "$trial")/*" "$@" \
+        >>"$TRIAL/out" 2>&1 </dev/null &
+    printf '%s\n' $! >"$(pid_file "$trial-trial")"
+}
+
+run_trial() { begin_trial "$@" && wait $!; }
+
+# is_usable ROLE FILE: whether Java accepts an archive. It does not if the file is damaged, or if the jars were moved or copied.
+is_usable() {
+    if has_aot; then required=-XX:AOTMode=on; else required=-Xshare:on; fi
+    [ -s "$2" ] && run_trial "$1" "$required" "$(archive_option "$2")" -XX:+VerifySharedSpaces -version
+}
+
+# begin_recording ROLE CLASS ARGUMENT...: starts a trial whose JVM writes what it has loaded when it ends
+begin_recording() {
+    recorded=$1
+    shift
+    if has_aot; then
+        begin_trial "$recorded" -XX:AOTMode=record -XX:AOTConfiguration="$TRIAL/$recorded.recording" "$@"
     else
-        cat "$folder/out" >&2
+        begin_trial "$recorded" -XX:ArchiveClassesAtExit="$TRIAL/$recorded.archive" "$@"
     fi
-    rm -rf "$folder" "$(pid_file "$MAIN-trial")"
-    [ -f "$archive" ]
+}
+
+# record_gateway [NAME-SERVER]
+record_gateway() {
+    begin_recording "$MAIN" org.apache.rocketmq.mqtt.launcher.TrialMain "$TRIAL/data" "$@" && wait $!
+}
+
+# The gateway sends its messages to an embedded RocketMQ of the trial, so that both record their real work.
+record_with_embedded() {
+    begin_recording embedded org.apache.rocketmq.mqtt.embedded.TrialMain "$TRIAL/rocketmq" "$TRIAL/address" || return
+    broker=$!
+    while [ ! -s "$TRIAL/address" ]; do
+        kill -0 "$broker" 2>/dev/null || return
+        pause
+    done
+    record_gateway "$(cat "$TRIAL/address")" && kill "$broker" || return
+    wait "$broker"
+    [ $? -eq 143 ] # SIGTERM
+}
+
+# Replaces the archives of a role by the new one.
+install_archive() {
+    new=$TRIAL/$1.archive
+    # Java can do this in a child of the recording, but the command "stop" would not find that process.
+    ! has_aot || run_trial "$1" -XX:AOTMode=create -XX:AOTConfiguration="$TRIAL/$1.recording" -XX:AOTCache="$new" || return
+    is_usable "$1" "$new" || return
+    archive=$(archive_of "$1")
+    rm -f "${archive%.*.*}".*.jsa "${archive%.*.*}".*.aot
+    mv "$new" "$archive"
+}
+
+renew_archives() {
+    if is_usable "$MAIN" "$(archive_of "$MAIN")" && { [ -z "$EMBEDDED" ] || is_usable embedded "$(archive_of embedded)"; }; then
+        return 0
+    elif [ -n "$EMBEDDED" ]; then
+        record_with_embedded && install_archive "$MAIN" && install_archive embedded
+    else
+        record_gateway && install_archive "$MAIN"
+    fi
+}
+
+end_trial() {
+    stop_role "$MAIN-trial" >/dev/null
+    [ -z "$EMBEDDED" ] || stop_role embedded-trial >/dev/null
+    rm -rf "$TRIAL"
+}
+
+# Writes the archive of the main role, and with EMBEDDED that of RocketMQ, unless Java accepts the present ones. Fails if the JVM cannot do that.
+write_archives() {
+    TRIAL=$RUN/$MAIN-trial
+    rm -rf "$TRIAL"
+    mkdir -p "$TRIAL" || return
+    renew_archives
+    result=$?
+    [ "$result" -eq 0 ] || cat "$TRIAL/out" >&2
+    end_trial
+    return "$result"
 }
 
 # The command "archive".
 archive() {
     find_java
     mkdir -p "$RUN" || die "cannot write to $HOME_DIR"
-    for role in "$MAIN" $([ ! -d "$INSTALL/lib-embedded" ] || echo embedded); do
-        write_archive "$role" || die "this Java wrote no archive of classes"
-        say "$archive"
+    [ "$MAIN" != gateway ] || [ ! -d "$INSTALL/lib-embedded" ] || EMBEDDED=yes
+    trap 'end_trial; exit 130' INT TERM HUP
+    write_archives || die "this Java wrote no archive of classes"
+    for role in "$MAIN" ${EMBEDDED:+embedded}; do
+        archive_of "$role"
     done
 }
 
-# Writes the missing archives in the background, ten seconds after the process in PID is ready. A failure leaves its cause in the logs.
+# Writes missing and unusable archives in the background, ten seconds after the process in PID is ready. A failure leaves its cause in the logs.
 write_archives_later() {
     uses_archives || return 0
     (
         trap '' HUP
+        OWNER=$PID
         while [ ! -s "$(ready_file "$MAIN")" ]; do
-            kill -0 "$PID" || exit
+            is_wanted || exit
             pause
         done
         sleep 10
-        for role in "$MAIN" ${EMBEDDED:+embedded}; do
-            failure=$LOGS/$role-archive.out
-            if ! kill -0 "$PID" || write_archive "$role" 2>"$failure"; then
-                rm -f "$failure"
-            else
-                say "no archive of classes was written, so the next start is slower; the command \"archive\" tries again" >>"$failure"
-            fi
-        done
+        is_wanted || exit
+        failure=$LOGS/$MAIN-archive.out
+        if write_archives 2>"$failure" || ! is_wanted; then
+            rm -f "$failure"
+        else
+            say "no archive of classes was written, so the next start is slower; the command \"archive\" tries again" >>"$failure"
+        fi
     ) >/dev/null 2>&1 </dev/null &
 }

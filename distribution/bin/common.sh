@@ -72,8 +72,31 @@ newer_java_options() {
     [ "$JAVA_MAJOR" -lt 24 ] || printf '%s' "--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"
 }
 
+# The JVM options of the user for a role, with those that Java itself reads from the environment.
+user_options() {
+    eval "own=\${$(options_variable "$1"):-}"
+    # shellcheck disable=SC2154
+    printf '%s' "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $own ${_JAVA_OPTIONS:-}"
+}
+
+# The options of the user that choose the garbage collector or the layout of objects. An archive of classes depends on them.
+heap_options() {
+    for word in $(user_options "$1"); do
+        case $word in
+            -XX:?UseG1GC | -XX:?UseSerialGC | -XX:?UseParallelGC | -XX:?UseZGC | -XX:?UseShenandoahGC | -XX:?UseCompactObjectHeaders | -XX:?UseCompressed*)
+                printf ' %s' "$word"
+                ;;
+        esac
+    done
+}
+
+# common_options ROLE
 common_options() {
-    printf '%s' "-XX:+UseG1GC -XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
+    case $(heap_options "$1") in
+        *GC*) ;; # Java refuses to start with two collectors
+        *) printf '%s' "-XX:+UseG1GC " ;;
+    esac
+    printf '%s' "-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
     # For a faster start: Netty would load the flight recorder, and calendars a second set of locales.
     printf '%s' " -Dio.netty.jfr.enabled=false -Djava.locale.providers=CLDR"
     # Otherwise a client with TLS 1.2 could make the gateway repeat handshakes without end.
@@ -163,6 +186,32 @@ complain_of_options() {
     complain "if Java refused an option: $(options_variable "$1") has those of the $(title "$1")"
 }
 
+ARCHIVED='' # the roles that were launched with an archive of classes
+SECOND_TRY=''
+
+# Whether CODE is the exit code of a JVM that has crashed.
+has_crashed() {
+    case $CODE in
+        132 | 134 | 135 | 139) return 0 ;;
+        *) return 1 ;;
+    esac
+}
+
+# Java ignores most archives that it cannot use, but it may also refuse to start, or crash. If the process of a role had an archive, this repeats the
+# start without archives, and does not return.
+try_without_archives() {
+    case "$ARCHIVED " in
+        *" $1 "*) ;;
+        *) return 0 ;;
+    esac
+    complain "Java has ended the $(title "$1") with exit code $CODE; trying again without the archive of classes"
+    stop_role "$MAIN" >/dev/null
+    [ -z "$STARTED" ] || stop_role embedded >/dev/null
+    ARCHIVED='' SECOND_TRY=yes
+    start
+    exit
+}
+
 # launch ROLE CLASSPATH JVM-OPTIONS ARGUMENT...: starts a process in the background; sets PID and writes the pid file
 launch() {
     role=$1 classpath=$2 options=$3
@@ -172,8 +221,9 @@ launch() {
     # shellcheck disable=SC2086
     set -- $options -cp "$classpath" "$@"
     archive=$(archive_of "$role")
-    if [ -f "$archive" ] && uses_archives; then
-        set -- -XX:SharedArchiveFile="$archive" -XX:+VerifySharedSpaces "$@" # a damaged archive could end the process
+    if [ -f "$archive" ] && [ -z "$SECOND_TRY" ] && uses_archives; then
+        set -- "$(archive_option "$archive")" -XX:+VerifySharedSpaces "$@" # a damaged archive could end the process
+        ARCHIVED="$ARCHIVED $role"
     fi
     set -- -Dmqtt.role="$role" -Dmqtt.home="$HOME_DIR" -Dmqtt.logs="$LOGS" "$@"
     if [ -n "$FOREGROUND" ] && [ "$role" != embedded ]; then
@@ -187,7 +237,7 @@ launch() {
 
 # launch_part ROLE CLASSPATH JVM-OPTIONS CLASS LEVEL: launches a gateway or a metadata member, with this log level for the terminal
 launch_part() {
-    launch "$1" "$2" "$(newer_java_options) $(common_options) -Dmqtt.log.console=$5 $3" \
+    launch "$1" "$2" "$(newer_java_options) $(common_options "$1") -Dmqtt.log.console=$5 $3" \
         -Dlogback.configurationFile="$(conf_file logback.xml)" \
         "org.apache.rocketmq.mqtt.launcher.$4" \
         --conf "$CONF" \
@@ -207,11 +257,12 @@ await_ready() {
             CODE=$?
             [ "$CODE" -ne 0 ] || CODE=1
             cat "$(out_file "$1")" >&2
-            complain "the $(title "$1") did not start; more in $LOGS"
             # Our programs give a reason. Java itself ends with 1 if it refuses an option.
-            if [ "$CODE" -eq 1 ] && ! grep -q '^cannot start' "$(out_file "$1")"; then
-                complain_of_options "$1"
-            fi
+            refused=''
+            if [ "$CODE" -eq 1 ] && ! grep -q '^cannot start' "$(out_file "$1")"; then refused=yes; fi
+            if [ -n "$refused" ] || has_crashed; then try_without_archives "$1"; fi
+            complain "the $(title "$1") did not start; more in $LOGS"
+            [ -z "$refused" ] || complain_of_options "$1"
             rm -f "$(pid_file "$1")"
             return 1
         fi
@@ -374,9 +425,11 @@ await_end() {
         129 | 130 | 143) CODE=0 ;;
         1) # Java has refused an option if the process has logged nothing. Our programs log why they do not start.
             if [ ! -s "$(ready_file "$MAIN")" ] && [ -z "$(find "$LOGS/$MAIN.log" -newer "$(pid_file "$MAIN")" 2>/dev/null)" ]; then
+                try_without_archives "$MAIN"
                 complain_of_options "$MAIN"
             fi
             ;;
+        *) if has_crashed && [ ! -s "$(ready_file "$MAIN")" ]; then try_without_archives "$MAIN"; fi ;;
     esac
     rm -f "$(pid_file "$MAIN")" "$(ready_file "$MAIN")"
     [ -z "$STARTED" ] || stop_role embedded

@@ -20,8 +20,8 @@ usage: mqtt.sh check
   stop          stops the gateway, and returns when it has ended
   status        shows the state of the gateway and its cluster; exit code 0 if the gateway runs, 3 otherwise
   ready         exit code 0 if clients can use the gateway, 1 if not, 3 if it does not run
-  archive       writes an archive of the loaded classes, with which the gateway starts faster; for container images, since
-                the first start does the same in the background
+  archive       writes an archive of the loaded classes, with which the gateway starts faster (Java 25 and later: an AOT
+                cache); for container images, since the first start does the same in the background
   passwd        adds a user for auth=file, or changes a password; a running gateway reads the change within seconds
     -f FILE       file of users (default: conf/users)
     -d            deletes the user
@@ -59,7 +59,7 @@ while [ -L "$file" ]; do
 done
 INSTALL=$(CDPATH='' cd -P "$(dirname "$file")/.." && pwd -P) || exit 1
 SCRIPT=mqtt.sh
-ROLES="gateway gateway-trial embedded"
+ROLES="gateway gateway-trial embedded-trial embedded"
 # shellcheck source=SCRIPTDIR/common.sh
 . "$INSTALL/bin/common.sh"
 
@@ -84,13 +84,14 @@ start_embedded() {
     else
         [ -d "$INSTALL/lib-embedded" ] || die "--embedded: $INSTALL/lib-embedded is missing (expected: the full distribution)"
         launch embedded "$INSTALL/lib-embedded/*" \
-            "$(newer_java_options) $(common_options) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
+            "$(newer_java_options) $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
             -Dlogback.configurationFile="$(conf_file logback-embedded.xml)" \
             org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMqMain \
             --data "$DATA/rocketmq" \
             --set "combineCQUseRocksdbForLmq=$(light_queues_in_rocksdb)" \
             --namesrv-port "$port" \
             --broker-port "${MQTT_EMBEDDED_BROKER_PORT:-10911}" \
+            --warm-up \
             --ready-file "$(ready_file embedded)"
         STARTED=$PID
     fi

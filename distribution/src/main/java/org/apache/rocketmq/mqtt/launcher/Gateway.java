@@ -39,7 +39,7 @@ public final class Gateway implements Launch.Part {
         return start(settings, WarmUp.none());
     }
 
-    private static Gateway start(Settings settings, WarmUp warmUp) {
+    static Gateway start(Settings settings, WarmUp warmUp) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
         beans.setAllowBeanDefinitionOverriding(true); // beans of the user replace ours
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext(beans);

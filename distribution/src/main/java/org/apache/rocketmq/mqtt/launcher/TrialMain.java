@@ -9,10 +9,16 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 
 /**
- * Starts a gateway on free ports of 127.0.0.1 with a RocketMQ in memory, sends messages through it, and ends. The JVM
- * then writes the archive of loaded classes. The argument is a new folder for the metadata.
+ * Starts a gateway on free ports of 127.0.0.1, sends messages through it, and ends. The JVM then writes the archive of
+ * loaded classes. The arguments are a new folder for the metadata, and the name server of a trial RocketMQ. Without the
+ * second, the gateway uses a RocketMQ in memory.
  */
 final class TrialMain {
+
+    /** From Java 25 on, the archive also has the profiles of the methods that ran often. */
+    private static final int EXCHANGES = Runtime.version().feature() >= 25 ? 75 : 1;
+
+    private static final int ROUNDS = 32;
 
     private TrialMain() {}
 
@@ -20,7 +26,7 @@ final class TrialMain {
     public static void main(String[] args) {
         int code = 1;
         try {
-            run(args[0]);
+            run(args);
             code = 0;
         } catch (IOException | RuntimeException e) {
             System.err.println("the trial run failed: " + e);
@@ -29,20 +35,22 @@ final class TrialMain {
         }
     }
 
-    private static void run(String folder) throws IOException {
-        Path home = Launch.Arguments.parse("--home", folder).folders.home; // loads the classes of the parser too
+    private static void run(String[] args) throws IOException {
+        Path home = Launch.Arguments.parse("--home", args[0]).folders.home; // loads the classes of the parser too
         try (MemoryRocketMq rocketMq = new MemoryRocketMq()) {
             Settings settings = Settings.load(
                     home,
                     home,
                     Map.of(
-                            "MQTT_NAMESRV_ADDR", rocketMq.address(),
+                            "MQTT_NAMESRV_ADDR", args.length > 1 ? args[1] : rocketMq.address(),
                             "MQTT_AUTH", "anonymous",
                             "MQTT_BIND_ADDRESS", "127.0.0.1",
                             "MQTT_MQTT_PORT", "0",
                             "MQTT_EXPORTER_PORT", "0"));
-            try (Gateway gateway = Gateway.start(settings)) {
-                WarmUp.exchange(gateway.mqttAddress(), 10);
+            try (Gateway gateway = Gateway.start(settings, WarmUp.begin())) {
+                for (int i = 0; i < EXCHANGES; i++) {
+                    WarmUp.exchange(gateway.mqttAddress(), ROUNDS);
+                }
             }
         }
     }

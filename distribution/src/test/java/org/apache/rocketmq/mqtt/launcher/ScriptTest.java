@@ -174,6 +174,37 @@ final class ScriptTest {
         assertThat(home.resolve("run")).isEmptyDirectory();
     }
 
+    /** A script replaces Java 25. It writes a cache, crashes with it, and prints its options without it. */
+    @Test
+    void startIsRepeatedWithoutACacheWithWhichJavaCrashes() throws Exception {
+        Path java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
+        Files.writeString(java, """
+                #!/bin/sh
+                case "$*" in
+                    -version) echo 'openjdk version "25.0.1"' >&2 ;;
+                    *AOTMode=create*) for word; do case $word in -XX:AOTCache=*) echo cache >"${word#*=}" ;; esac; done ;;
+                    *role=gateway-trial*) ;;
+                    *-XX:AOTCache=*) exit 134 ;;
+                    *) echo "cannot start: $*"; exit 2 ;;
+                esac
+                """);
+        Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+        Map<String, String> own = Map.of(
+                "JAVA_HOME", folder.resolve("java").toString(),
+                "MQTT_JAVA_OPTS", "-XX:+UseZGC",
+                "MQTT_META_JAVA_OPTS", "");
+        assertThat(installed.run(Installation.GATEWAY, own, "archive").output()).endsWith(".aot\n");
+
+        for (Outcome second : List.of(
+                start(Installation.GATEWAY, own), installed.run(Installation.GATEWAY, own, "start", "--foreground"))) {
+            assertThat(second.exitCode()).isEqualTo(2);
+            assertThat(second.output())
+                    .containsOnlyOnce("exit code 134; trying again without the archive")
+                    .contains("-XX:+UseZGC")
+                    .doesNotContain("UseG1GC");
+        }
+    }
+
     @Test
     void oldProcessIdIsIgnored() throws Exception {
         Files.createDirectories(home.resolve("run"));

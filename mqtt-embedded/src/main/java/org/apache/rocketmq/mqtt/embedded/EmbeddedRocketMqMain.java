@@ -6,6 +6,7 @@ import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -19,20 +20,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmbeddedRocketMqMain {
 
+    /** A gateway is ready by then, and its clients need the processors. */
+    private static final Duration WARM_UP_LIMIT = Duration.ofSeconds(4);
+
     private EmbeddedRocketMqMain() {}
 
     /** The command line. The ready file is written when everything runs. */
-    record Arguments(EmbeddedOptions options, @Nullable Path readyFile) {
+    record Arguments(EmbeddedOptions options, @Nullable Path readyFile, boolean warmsUp) {
 
         static final String USAGE = """
                 usage: --data DIR [--namesrv-port 9876] [--broker-port 10911] [--broker-name broker-a]
-                       [--set property=value]... [--ready-file FILE]
+                       [--set property=value]... [--ready-file FILE] [--warm-up]
                 port 0: a free port. property: any property of broker.conf.""";
 
         /** @throws IllegalArgumentException if an argument is wrong, with a message for the user */
         static Arguments parse(List<String> words) {
             Path data = null;
             Path readyFile = null;
+            boolean warmsUp = false;
             int nameServerPort = 9876;
             int brokerPort = 10911;
             String brokerName = "broker-a";
@@ -42,6 +47,7 @@ public final class EmbeddedRocketMqMain {
                 switch (name) {
                     case "--data" -> data = Path.of(value(name, rest));
                     case "--ready-file" -> readyFile = Path.of(value(name, rest));
+                    case "--warm-up" -> warmsUp = true;
                     case "--namesrv-port" -> nameServerPort = number(name, rest);
                     case "--broker-port" -> brokerPort = number(name, rest);
                     case "--broker-name" -> brokerName = value(name, rest);
@@ -60,7 +66,7 @@ public final class EmbeddedRocketMqMain {
                 throw new IllegalArgumentException("--data: missing");
             }
             return new Arguments(
-                    new EmbeddedOptions(data, nameServerPort, brokerPort, brokerName, properties), readyFile);
+                    new EmbeddedOptions(data, nameServerPort, brokerPort, brokerName, properties), readyFile, warmsUp);
         }
 
         private static int number(String name, Iterator<String> rest) {
@@ -94,6 +100,10 @@ public final class EmbeddedRocketMqMain {
         try {
             EmbeddedRocketMq running = EmbeddedRocketMq.start(arguments.options());
             Runtime.getRuntime().addShutdownHook(new Thread(running::close, "embedded-rocketmq-close"));
+            if (arguments.warmsUp()) { // while the gateway does the rest of its start
+                WarmUp warmUp = WarmUp.begin(arguments.options(), WARM_UP_LIMIT);
+                Runtime.getRuntime().addShutdownHook(new Thread(warmUp::close, "warm-up-close"));
+            }
             String ready = "ready: namesrv=" + running.namesrvAddr() + " broker=" + running.brokerAddr() + " ms="
                     + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
             if (arguments.readyFile() != null) {
@@ -123,7 +133,7 @@ public final class EmbeddedRocketMqMain {
     }
 
     /** Other programs never see an incomplete file. */
-    private static void writeWhole(Path file, String text) throws IOException {
+    static void writeWhole(Path file, String text) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         Files.writeString(part, text);
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -23,6 +23,7 @@ import org.slf4j.helpers.MessageFormatter;
 public final class RocketMqLog implements SLF4JServiceProvider {
 
     private static final ThreadLocal<LoggedFaults> FAULTS = new ThreadLocal<>();
+    private static final ThreadLocal<Boolean> QUIET = new InheritableThreadLocal<>();
 
     private final IMarkerFactory markers = new BasicMarkerFactory();
     private final MDCAdapter context = new NOPMDCAdapter();
@@ -34,6 +35,16 @@ public final class RocketMqLog implements SLF4JServiceProvider {
             return step.call();
         } finally {
             FAULTS.remove();
+        }
+    }
+
+    /** Runs a step. What RocketMQ logs on this thread, and on the threads that it starts, gets the level DEBUG. */
+    static void quietly(Runnable step) {
+        QUIET.set(true);
+        try {
+            step.run();
+        } finally {
+            QUIET.remove();
         }
     }
 
@@ -107,7 +118,7 @@ public final class RocketMqLog implements SLF4JServiceProvider {
                 Object @Nullable [] arguments,
                 @Nullable Throwable throwable) {
             String text = MessageFormatter.basicArrayFormat(message, arguments);
-            target.atLevel(org.slf4j.event.Level.valueOf(level.name()))
+            target.atLevel(org.slf4j.event.Level.valueOf((QUIET.get() != null ? Level.DEBUG : level).name()))
                     .setCause(throwable)
                     .log(text);
             LoggedFaults faults = level.toInt() >= Level.WARN.toInt() ? FAULTS.get() : null;

@@ -28,11 +28,12 @@ final class ArgumentsTest {
                 "--set",
                 "x=y=z",
                 "--ready-file",
-                "r"));
+                "r",
+                "--warm-up"));
 
         assertThat(arguments)
                 .isEqualTo(new Arguments(
-                        new EmbeddedOptions(Path.of("d"), 0, 20911, "b", Map.of("x", "y=z")), Path.of("r")));
+                        new EmbeddedOptions(Path.of("d"), 0, 20911, "b", Map.of("x", "y=z")), Path.of("r"), true));
     }
 
     @Test

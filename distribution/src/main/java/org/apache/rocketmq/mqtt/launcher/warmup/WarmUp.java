@@ -45,7 +45,7 @@ public final class WarmUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
 
-    private static final int ROUNDS = 30;
+    private static final int ROUNDS = 160;
 
     /** How long the start waits for the warm-up, when all else is done. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -154,7 +154,7 @@ public final class WarmUp {
         return ConnectSettings.builder()
                 .with(settings -> {
                     settings.listeners = List.of(Listener.tcp("warm-up", "127.0.0.1", 0));
-                    settings.eventLoops = 1;
+                    settings.eventLoops = 2; // messages cross from one to the other
                     settings.maxConnections = WarmUpClient.CLIENTS;
                     settings.closeTimeout = Duration.ofMillis(100);
                     settings.overload = new OverloadSettings(0, 0, Duration.ZERO, Duration.ZERO, Duration.ZERO);

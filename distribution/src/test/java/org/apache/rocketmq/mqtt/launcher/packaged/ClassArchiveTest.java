@@ -20,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packaged")
 final class ClassArchiveTest {
 
+    private static final String OPTION = "-XX:(SharedArchiveFile|AOTCache)=";
+
     @TempDir
     private Path home;
 
@@ -36,8 +38,8 @@ final class ClassArchiveTest {
             gateway.stop();
 
             gateway.start();
-            assertThat(commandLine(gateway, "gateway")).contains("-XX:SharedArchiveFile=");
-            assertThat(commandLine(gateway, "embedded")).contains("-XX:SharedArchiveFile=");
+            assertThat(commandLine(gateway, "gateway")).containsPattern(OPTION);
+            assertThat(commandLine(gateway, "embedded")).containsPattern(OPTION);
             gateway.stop();
 
             for (Path archive : archives()) {
@@ -56,7 +58,7 @@ final class ClassArchiveTest {
 
     private List<Path> archives() {
         try (Stream<Path> files = Files.list(home.resolve("run"))) {
-            return files.filter(file -> file.toString().endsWith(".jsa")).toList();
+            return files.filter(file -> file.toString().matches(".*\\.(jsa|aot)")).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,18 +9,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A blocking MQTT client that receives its own messages. It knows only the packets that it needs, all shorter than 128
- * bytes. Used by one thread.
+ * A blocking MQTT client that subscribes to one topic. It knows only the packets that it needs, all shorter than 16 KB.
+ * Used by one thread.
  */
 public final class WarmUpClient implements AutoCloseable {
 
     /** The connections of an {@link #exchange}. */
-    public static final int CLIENTS = 2;
+    public static final int CLIENTS = 4;
 
-    private static final int MESSAGES_PER_ROUND = 10;
+    private static final int ROUNDS_PER_BURST = 16;
+    private static final int BURST = 8;
+    private static final int PAYLOAD_BYTES = 256;
     private static final int CONNECT = 0x10;
     private static final int PUBLISH = 0x30;
     private static final int PUBACK = 0x40;
@@ -31,7 +34,11 @@ public final class WarmUpClient implements AutoCloseable {
     /** The trial run has the lowest priority, so it may get no processor for a long time. No start waits this long. */
     private static final int PATIENCE_MILLIS = 60_000;
 
+    private static final int MQTT_3_1_1 = 4;
     private static final int MQTT_5 = 5;
+
+    /** In a byte of the remaining length: another byte follows. */
+    private static final int MORE = 128;
 
     private final Socket socket = new Socket();
     private final boolean hasProperties;
@@ -39,7 +46,6 @@ public final class WarmUpClient implements AutoCloseable {
     private final DataInputStream in;
     private final OutputStream out;
 
-    /** @param version 4 for MQTT 3.1.1, or 5 */
     private WarmUpClient(InetSocketAddress server, int version, String topic) throws IOException {
         this.hasProperties = version == MQTT_5;
         this.topic = topic;
@@ -72,36 +78,44 @@ public final class WarmUpClient implements AutoCloseable {
     }
 
     /**
-     * Sends messages of both versions of MQTT through a server that accepts all clients.
+     * Sends messages of both versions of MQTT through a server that accepts all clients. In each round, each client
+     * publishes to the next one: mostly one message, as devices do, and sometimes a burst, which takes another path.
      *
      * @param end ends the exchange early when it completes
      */
     public static void exchange(InetSocketAddress server, int rounds, CompletableFuture<Void> end) throws IOException {
-        try (WarmUpClient older = new WarmUpClient(server, 4, "warm-up/4");
-                WarmUpClient newer = new WarmUpClient(server, 5, "warm-up/5")) {
-            for (int round = 0; round < rounds && !end.isDone(); round++) {
-                older.publish(MESSAGES_PER_ROUND);
-                newer.publish(MESSAGES_PER_ROUND);
-                older.awaitAll(MESSAGES_PER_ROUND);
-                newer.awaitAll(MESSAGES_PER_ROUND);
+        String prefix = "warm-up/" + Long.toHexString(System.nanoTime()) + "/";
+        try (WarmUpClient first = new WarmUpClient(server, MQTT_3_1_1, prefix + 0);
+                WarmUpClient second = new WarmUpClient(server, MQTT_3_1_1, prefix + 1);
+                WarmUpClient third = new WarmUpClient(server, MQTT_5, prefix + 2);
+                WarmUpClient fourth = new WarmUpClient(server, MQTT_5, prefix + 3)) {
+            List<WarmUpClient> clients = List.of(first, second, third, fourth);
+            for (int round = 1; round <= rounds && !end.isDone(); round++) {
+                int messages = round % ROUNDS_PER_BURST == 0 ? BURST : 1;
+                for (int i = 0; i < CLIENTS; i++) {
+                    clients.get(i).publish(clients.get((i + 1) % CLIENTS).topic, messages);
+                }
+                for (WarmUpClient client : clients) {
+                    client.awaitAll(messages);
+                }
             }
         }
     }
 
     /** Publishes messages at QoS 1. {@link #awaitAll} has to follow. */
-    private void publish(int messages) throws IOException {
+    private void publish(String target, int messages) throws IOException {
         for (int i = 1; i <= messages; i++) {
             int packetId = i;
             send(PUBLISH | QOS_1 << 1, body -> {
-                body.writeUTF(topic);
+                body.writeUTF(target);
                 body.writeShort(packetId);
                 writeProperties(body);
-                body.writeLong(packetId);
+                body.write(new byte[PAYLOAD_BYTES]);
             });
         }
     }
 
-    /** Returns when all messages are acknowledged and delivered. */
+    /** Returns when so many messages are acknowledged, and as many have arrived. */
     private void awaitAll(int messages) throws IOException {
         for (int expected = 2 * messages; expected > 0; expected--) {
             receive();
@@ -117,7 +131,8 @@ public final class WarmUpClient implements AutoCloseable {
     /** Reads one packet, and acknowledges it if it is a message. */
     private void receive() throws IOException {
         int type = in.readUnsignedByte();
-        byte[] body = new byte[in.readUnsignedByte()];
+        int length = in.readUnsignedByte();
+        byte[] body = new byte[length < MORE ? length : length - MORE + MORE * in.readUnsignedByte()];
         in.readFully(body);
         if ((type & 0xF0) == PUBLISH) {
             int packetId = 2 + topic.length(); // after the topic and its length
@@ -134,7 +149,12 @@ public final class WarmUpClient implements AutoCloseable {
         body.writeTo(new DataOutputStream(content));
         ByteArrayOutputStream packet = new ByteArrayOutputStream();
         packet.write(type);
-        packet.write(content.size());
+        int length = content.size();
+        if (length >= MORE) {
+            packet.write(length % MORE + MORE);
+            length /= MORE;
+        }
+        packet.write(length);
         content.writeTo(packet);
         packet.writeTo(out);
     }
