@@ -74,8 +74,11 @@ newer_java_options() {
 
 # The JVM options of the user for a role, with those that Java itself reads from the environment.
 user_options() {
-    eval "own=\${$(options_variable "$1"):-}"
-    # shellcheck disable=SC2154
+    case $1 in
+        embedded) own=${MQTT_EMBEDDED_JAVA_OPTS:-} ;;
+        meta) own=${MQTT_META_JAVA_OPTS:-} ;;
+        *) own=${MQTT_JAVA_OPTS:-} ;;
+    esac
     printf '%s' "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $own ${_JAVA_OPTIONS:-}"
 }
 

@@ -58,7 +58,8 @@ final class ClassArchiveTest {
 
     private List<Path> archives() {
         try (Stream<Path> files = Files.list(home.resolve("run"))) {
-            return files.filter(file -> file.toString().matches(".*\\.(jsa|aot)")).toList();
+            return files.filter(file -> file.toString().matches(".*\\.(jsa|aot)"))
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
