@@ -144,6 +144,7 @@ final class PublisherOrderTest {
             Gateway gateway = alone.start("c");
             gateway.server.eventStores().cluster().brokers().forEach(Broker::changedOrder);
             try (Subscriber subscriber = gateway.subscribe(parent + "/0")) {
+                done(gateway.server.store().append(message(1, Qos.AT_LEAST_ONCE))); // creates the RocketMQ topic
                 List<CompletionStage<Void>> waiting = new ArrayList<>();
                 AtomicBoolean isFirst = new AtomicBoolean(true);
                 done(gateway.server.store().appendOnce(message(0, Qos.EXACTLY_ONCE), parent, false, () -> {

@@ -25,6 +25,8 @@ import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.cs.warmup.WarmUpClient;
 import org.apache.rocketmq.mqtt.ds.DataServer;
@@ -98,6 +100,7 @@ public final class WarmUp {
         try (PrometheusMeters meters = new PrometheusMeters();
                 ThreadScheduler scheduler = new ThreadScheduler("warm-up-scheduler");
                 MemoryRocketMq rocketMq = new MemoryRocketMq();
+                ClientLoops loops = new ClientLoops(serverSettings());
                 DataServer store = new DataServer(
                         storeSettings(rocketMq.address()),
                         new DataServer.Metadata(
@@ -106,9 +109,10 @@ public final class WarmUp {
                         pauses,
                         Tracer.NONE,
                         meters)) {
+            store.eventLoops().use(loops.group(), SocketIo.CHANNEL);
             store.start(STEP_TIMEOUT);
             try (MqttServer server =
-                    new MqttServer(serverSettings(), ports(store, routes, metadata, node, pauses, meters))) {
+                    new MqttServer(serverSettings(), ports(store, routes, metadata, node, pauses, meters), loops)) {
                 server.start();
                 WarmUpClient.exchange(server.address(), ROUNDS, done);
                 done.complete(null);

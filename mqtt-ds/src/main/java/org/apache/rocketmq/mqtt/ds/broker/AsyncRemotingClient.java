@@ -51,7 +51,7 @@ final class AsyncRemotingClient implements AutoCloseable {
     /** Time-out of requests that a server answers at once. */
     static final long TIMEOUT_MILLIS = 3_000;
 
-    /** A link needs a request of {@link #call} within twice this time, or it is closed. */
+    /** Twice this time is less than the two minutes after which a server closes an idle connection. */
     static final long IDLE_MILLIS = 40_000;
 
     /** Time-out of {@link #callPatiently}. */
@@ -98,18 +98,23 @@ final class AsyncRemotingClient implements AutoCloseable {
         this.thread = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("mqtt-rocketmq", true), NioIoHandler.newFactory());
         this.shared = new ServerLink.Shared(
-                connector, thread.next(), loops, new DeadConnectionDetector(), idleMillis, this::onEnd);
+                connector, thread.next(), loops, new DeadConnectionDetector(), idleMillis, this::ping, this::onEnd);
     }
 
     private void onEnd(ServerLink link) {
         if (link.wasConnected() && !isClosed) {
             closed.accept(link.address());
         }
-        int asked = nameServers.indexOf(link.address());
+        avoid(link.address());
+        links.remove(link.address(), link);
+    }
+
+    /** If this is the name server that is asked, the next one takes its place. */
+    private void avoid(String address) {
+        int asked = nameServers.indexOf(address);
         if (asked >= 0) {
             nameServer.compareAndSet(asked, (asked + 1) % nameServers.size());
         }
-        links.remove(link.address(), link);
     }
 
     /** Calls a name server. If there is no connection to it, tries the next one. */
@@ -165,13 +170,7 @@ final class AsyncRemotingClient implements AutoCloseable {
             return CompletableFuture.failedStage(notSent("this gateway stops"));
         }
         String target = address == null ? nameServers.get(nameServer.get()) : address;
-        RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
-        // The binary header has only 16 bits for the code.
-        request.setSerializeTypeCurrentRPC(code > Short.MAX_VALUE ? SerializeType.JSON : SerializeType.ROCKETMQ);
-        request.setBody(body);
-        if (signer != null) {
-            signer.doBeforeRequest(target, request);
-        }
+        RemotingCommand request = request(target, code, header, body);
         long now = System.nanoTime();
         Pending pending =
                 new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
@@ -182,13 +181,33 @@ final class AsyncRemotingClient implements AutoCloseable {
                 pending);
         String server = address == null ? NAME_SERVER : address;
         return pending.answer.handle((response, fault) -> {
-            if (fault != null || response.getCode() == ResponseCode.GO_AWAY) { // a server that stops has done nothing
-                Throwable cause = fault == null ? new RemotingConnectException(target) : Stages.causeOf(fault);
-                throw new GatewayException(Category.RETRY, describe(server, code, cause), cause);
+            if (fault == null && response.getCode() == ResponseCode.GO_AWAY) { // a server that stops has done nothing
+                avoid(target);
+                throw unanswered(server, code, new RemotingConnectException(target));
+            }
+            if (fault != null) {
+                throw unanswered(server, code, Stages.causeOf(fault));
             }
             boolean unused = accessDenial.check(server, code, header, response);
             return response;
         });
+    }
+
+    private RemotingCommand request(
+            String address, int code, @Nullable CommandCustomHeader header, byte @Nullable [] body) {
+        RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
+        // The binary header has only 16 bits for the code.
+        request.setSerializeTypeCurrentRPC(code > Short.MAX_VALUE ? SerializeType.JSON : SerializeType.ROCKETMQ);
+        request.setBody(body);
+        if (signer != null) {
+            signer.doBeforeRequest(address, request);
+        }
+        return request;
+    }
+
+    /** Brokers have no request that does nothing. This one is cheap, and any answer will do. */
+    private RemotingCommand ping(String address, String topic) {
+        return request(address, RequestCode.GET_MAX_OFFSET, RequestHeaders.maxOffset(topic, 0), null);
     }
 
     /** Messages travel on the caller's event loop. Other requests must not overtake them: they ask what was stored. */
@@ -196,6 +215,7 @@ final class AsyncRemotingClient implements AutoCloseable {
         switch (request.getCode()) {
             case RequestCode.SEND_MESSAGE_V2,
                     RequestCode.SEND_BATCH_MESSAGE,
+                    RequestCode.SEND_REPLY_MESSAGE_V2,
                     RequestCode.PULL_MESSAGE,
                     RequestCode.VIEW_MESSAGE_BY_ID,
                     RequestCode.GET_MAX_OFFSET -> link.send(request, pending);
@@ -203,10 +223,14 @@ final class AsyncRemotingClient implements AutoCloseable {
         }
     }
 
-    /** Whether event loops have connections to a server, which end with the main one if that is idle. */
+    /** Whether event loops have connections of their own to a server. */
     boolean isUsedByLoops(String address) {
         ServerLink link = links.get(address);
         return link != null && link.hasConnectionsOfLoops();
+    }
+
+    private static GatewayException unanswered(String server, int code, Throwable cause) {
+        return new GatewayException(Category.RETRY, describe(server, code, cause), cause);
     }
 
     private static String describe(String server, int code, Throwable cause) {

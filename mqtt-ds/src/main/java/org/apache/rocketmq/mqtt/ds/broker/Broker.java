@@ -236,7 +236,7 @@ public final class Broker {
         changesOrder = true;
         LOG.error(
                 "broker={} changed the order of messages (expected: sendMessageThreadPoolNums=1 since its start)."
-                        + " Messages of one publisher and topic are now sent one at a time",
+                        + " Messages of one publisher and topic are now sent as to a broker with default settings",
                 this);
     }
 

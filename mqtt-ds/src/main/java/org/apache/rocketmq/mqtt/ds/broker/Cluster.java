@@ -61,7 +61,6 @@ public final class Cluster implements AutoCloseable {
     private volatile boolean nameServerAnswers;
     private volatile @Nullable RepeatingTask refreshing;
     private volatile @Nullable RepeatingTask saving;
-    private volatile @Nullable RepeatingTask keeping;
     private volatile @Nullable RepeatingTask watching;
 
     /** With the default budget for brokers that keep light queues in files. */
@@ -136,15 +135,6 @@ public final class Cluster implements AutoCloseable {
         return brokers.all().stream().filter(broker -> broker.address().equals(address));
     }
 
-    /** While event loops send all messages, the main connection is idle, and the broker would close it. */
-    private void keepConnections() {
-        for (Broker broker : answering()) {
-            if (sends.isUsedByLoops(broker.address())) {
-                CompletionStage<?> unused = calls.admin().probe(broker); // the link notices if it fails
-            }
-        }
-    }
-
     public EventLoops eventLoops() {
         return loops;
     }
@@ -166,7 +156,6 @@ public final class Cluster implements AutoCloseable {
             if (isReachable()) { // even if a broker did not answer
                 refreshing = scheduler.every(refreshMillis, this::refreshInBackground);
                 saving = scheduler.every(SAVE_MILLIS, commitLogs::save);
-                keeping = scheduler.every(IDLE_MILLIS, this::keepConnections);
                 connected.complete(null);
             } else if (fault != null && GatewayException.of(fault).category() == Category.FATAL) {
                 connected.completeExceptionally(fault);
@@ -376,7 +365,7 @@ public final class Cluster implements AutoCloseable {
 
     @Override
     public void close() {
-        for (RepeatingTask task : Arrays.asList(refreshing, saving, keeping, watching)) {
+        for (RepeatingTask task : Arrays.asList(refreshing, saving, watching)) {
             if (task != null) {
                 task.stop();
             }

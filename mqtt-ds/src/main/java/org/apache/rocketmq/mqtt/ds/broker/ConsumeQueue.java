@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;

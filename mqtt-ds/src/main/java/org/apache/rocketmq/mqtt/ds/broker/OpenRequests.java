@@ -20,6 +20,7 @@ final class OpenRequests {
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
     private int written; // numbers wrap around
     private int read;
+    private int lastLate; // at least the number that is read
 
     /** Something that waits for the server. All times are those of {@link System#nanoTime}. */
     static final class Pending {
@@ -74,6 +75,15 @@ final class OpenRequests {
         return read - number >= 0;
     }
 
+    /** Whether a request has timed out that the server may still read. */
+    boolean hasLateUnread() {
+        return !isRead(lastLate);
+    }
+
+    boolean isReadingAwaited() {
+        return !marks.isEmpty();
+    }
+
     boolean isEmpty() {
         return answers.isEmpty() && marks.isEmpty();
     }
@@ -81,6 +91,7 @@ final class OpenRequests {
     void answered(RemotingCommand response) {
         int number = response.getOpaque();
         read = isRead(number) ? read : number;
+        lastLate = isRead(lastLate) ? read : lastLate;
         Pending request = answers.remove(number);
         while (!marks.isEmpty() && isRead(marks.getFirst().number())) {
             marks.removeFirst().pending().answer.complete(response);
@@ -93,7 +104,13 @@ final class OpenRequests {
     /** @param silentSince learns of each time-out, with the time since which the server has not answered */
     List<Pending> removeLate(long nowNanos, LongConsumer silentSince) {
         List<Pending> late = new ArrayList<>(0);
-        answers.values().removeIf(each -> each.expires(nowNanos, silentSince) && late.add(each));
+        answers.entrySet().removeIf(each -> {
+            if (!each.getValue().expires(nowNanos, silentSince)) {
+                return false;
+            }
+            lastLate = each.getKey() - lastLate > 0 ? each.getKey() : lastLate;
+            return late.add(each.getValue());
+        });
         marks.removeIf(each -> each.pending().expires(nowNanos, silentSince) && late.add(each.pending()));
         return late;
     }

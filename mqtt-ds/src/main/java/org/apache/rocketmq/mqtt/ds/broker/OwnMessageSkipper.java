@@ -106,13 +106,21 @@ public final class OwnMessageSkipper implements ConsumeQueue {
         });
     }
 
+    /** The reader looks for its place anew, perhaps in a topic that was deleted and created again. */
+    private void forgetOffsets() {
+        own.clear();
+        unknownAt = -1;
+    }
+
     @Override
     public CompletionStage<Long> end() {
+        forgetOffsets();
         return queue.end();
     }
 
     @Override
     public CompletionStage<Found> firstAtOrAfter(long position) {
+        forgetOffsets();
         return queue.firstAtOrAfter(position);
     }
 }

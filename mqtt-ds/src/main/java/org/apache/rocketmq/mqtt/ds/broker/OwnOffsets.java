@@ -49,6 +49,10 @@ final class OwnOffsets {
         }
     }
 
+    synchronized void clear() {
+        runs.clear();
+    }
+
     /** The run that has the message before an offset. */
     synchronized Run runBefore(long offset, long logGeneration) {
         Map.Entry<Long, Long> run = logGeneration == generation ? runs.lowerEntry(offset) : null;

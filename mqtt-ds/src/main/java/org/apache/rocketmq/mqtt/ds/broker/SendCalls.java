@@ -180,7 +180,10 @@ public final class SendCalls {
             long now = System.nanoTime();
             broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), now));
             OwnOffsets own = ownOffsets.get(queue);
-            if (own != null && result == SendResult.STORED) {
+            // Only reading shows that the log of such a broker has grown.
+            if (own != null
+                    && result == SendResult.STORED
+                    && !broker.capabilities().sends().showsLate()) {
                 own.stored(last.queueOffset() + 1 - count, count, last.position(), broker.logGeneration(), now);
             }
         }

@@ -33,6 +33,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     /** One timer serves all requests. */
     private static final long CHECK_MILLIS = 500;
 
+    private static final long PING_AFTER_MILLIS = 50;
+
     private final String address;
     private final EventLoop loop;
     private final Owner owner;
@@ -44,6 +46,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Throwable fault;
     private boolean isFlushPlanned;
     private boolean isCheckPlanned;
+    private boolean isPingPlanned;
     private boolean isEnded;
 
     /** Is called on the loop of the connection. */
@@ -55,6 +58,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
         /** A request that waited since this time of {@link System#nanoTime} is late. */
         void onSilence(ServerConnection connection, long sinceNanos);
+
+        /** A request fails as late, and the server has not shown that it has read it. Comes before the failure. */
+        void onLateUnread(ServerConnection connection);
 
         /** Comes before its requests fail. */
         void onEnd(ServerConnection connection);
@@ -117,7 +123,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             waitUntilReady(new Unsent(request, pending));
         } else {
             request.setOpaque(requests.add(pending));
-            channel.write(request, channel.voidPromise());
+            ChannelFuture unused = channel.write(request, channel.voidPromise()); // a failure ends the connection
             if (!isFlushPlanned) {
                 isFlushPlanned = true;
                 loop.execute(flush);
@@ -140,8 +146,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Any thread. Completes the answer when the server has read all requests that were sent before this call. */
-    void awaitReading(Pending pending) {
+    /**
+     * Any thread. Completes the answer when the server has read all requests that were sent before this call.
+     *
+     * @param ping is run if that does not show soon: the answers to sends can wait for a disk or a slave
+     */
+    void awaitReading(Pending pending, Runnable ping) {
         Runnable await = () -> {
             if (requests.isRead(requests.written())) {
                 pending.answer.complete(null);
@@ -150,9 +160,27 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             } else {
                 requests.awaitReading(pending);
                 planCheck();
+                planPing(ping);
             }
         };
         run(await, () -> notSent(pending));
+    }
+
+    private void planPing(Runnable ping) {
+        if (!isPingPlanned) {
+            isPingPlanned = true;
+            Runnable due = () -> {
+                isPingPlanned = false;
+                if (requests.isReadingAwaited()) {
+                    ping.run();
+                }
+            };
+            Future<?> unused = loop.schedule(due, PING_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    boolean isEnded() {
+        return isEnded;
     }
 
     OpenRequests requests() {
@@ -195,6 +223,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         List<Pending> late = requests.removeLate(now, silences::add);
         silences.forEach(since -> owner.onSilence(this, since));
         if (!late.isEmpty()) {
+            if (requests.hasLateUnread()) {
+                owner.onLateUnread(this);
+            }
             Exception timeout = new RemotingTimeoutException("timed out");
             late.forEach(each -> each.answer.completeExceptionally(timeout));
         }

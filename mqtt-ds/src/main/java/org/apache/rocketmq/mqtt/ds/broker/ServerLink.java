@@ -9,16 +9,20 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.rpc.TopicRequestHeader;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +35,8 @@ import org.slf4j.LoggerFactory;
 final class ServerLink implements ServerConnection.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerLink.class);
+
+    private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final String address;
     private final Shared shared;
@@ -47,11 +53,17 @@ final class ServerLink implements ServerConnection.Owner {
     /** Whether loops send messages. A link for pulls has none, and no request waits behind a held pull. */
     private volatile boolean hasMessages;
 
+    /** Connections with a request that is late, and that the server may still read. */
+    private final Set<ServerConnection> stuck = ConcurrentHashMap.newKeySet();
+
+    private volatile String topic = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC; // for pings
+
     /**
      * What the links of a client have in common.
      *
      * @param thread of the main connections
-     * @param idleMillis after so long without a request, the connection of a loop is closed; the main one after twice as long
+     * @param idleMillis between the checks whether a connection is still used
+     * @param ping makes a request that a broker answers at once, from its address and a topic that the gateway may use
      * @param onEnd is called once for each link, before its requests fail
      */
     record Shared(
@@ -60,6 +72,7 @@ final class ServerLink implements ServerConnection.Owner {
             EventLoops loops,
             DeadConnectionDetector deadConnections,
             long idleMillis,
+            BiFunction<String, String, RemotingCommand> ping,
             Consumer<ServerLink> onEnd) {}
 
     /** Its loop owns {@code isConfirmed}, so that the requests of one task all take the same connection. */
@@ -110,17 +123,24 @@ final class ServerLink implements ServerConnection.Owner {
 
     /** Sends on the connection of the current event loop if it has one. */
     void send(RemotingCommand request, Pending pending) {
+        if (hasMessages && !stuck.isEmpty()) { // a second attempt must not overtake the first [MQTT-4.6.0-5]
+            pending.answer.completeExceptionally(new RemotingConnectException(address));
+            return;
+        }
         EventLoop loop = shared.loops().current();
         OfLoop own = loop == null ? null : ofLoops.get(loop);
+        if (loop != null && !hasMessages && request.getBody() != null) {
+            hasMessages = true;
+        }
         if (loop != null && own == null) {
+            if (request.readCustomHeader() instanceof TopicRequestHeader named && named.getTopic() != null) {
+                topic = named.getTopic();
+            }
             connect(loop);
         }
         if (own == null || !own.isConfirmed) {
             main.send(request, pending);
             return;
-        }
-        if (!hasMessages && request.getBody() != null) {
-            hasMessages = true;
         }
         own.connection.send(request, pending);
     }
@@ -134,7 +154,7 @@ final class ServerLink implements ServerConnection.Owner {
         List<CompletableFuture<?>> read = new ArrayList<>();
         for (OfLoop each : ofLoops.values()) {
             Pending reading = new Pending(System.nanoTime(), pending.deadlineNanos, pending.isPatient);
-            each.connection.awaitReading(reading);
+            each.connection.awaitReading(reading, () -> ping(each.connection));
             read.add(reading.answer);
         }
         Future<?> unused = CompletableFuture.allOf(read.toArray(CompletableFuture<?>[]::new))
@@ -169,26 +189,39 @@ final class ServerLink implements ServerConnection.Owner {
         } else if (own != null) {
             main.run(() -> candidates.add(new Candidate(own, main.requests().written() + 1)), connection::close);
         }
-        closeWhenIdle(connection);
+        watchUse(connection, 0);
     }
 
     /** A server closes a connection after two idle minutes, and a request at that moment would be lost. */
-    private void closeWhenIdle(ServerConnection connection) {
+    private void watchUse(ServerConnection connection, int idlePeriods) {
         int written = connection.requests().written();
         Runnable check = () -> {
-            if (connection.requests().written() == written
-                    && connection.requests().isEmpty()) {
+            boolean isIdle = connection.requests().written() == written
+                    && connection.requests().isEmpty();
+            boolean isNeeded = connection == main && hasConnectionsOfLoops();
+            if (isIdle && !isNeeded && (connection != main || idlePeriods > 1)) {
                 connection.end();
-            } else if (!isEnded.get()) {
-                closeWhenIdle(connection);
+            } else if (!connection.isEnded()) {
+                if (isIdle && isNeeded) {
+                    ping(main);
+                }
+                watchUse(connection, isIdle && !isNeeded ? idlePeriods + 1 : 0);
             }
         };
-        long millis = connection == main ? 2 * shared.idleMillis() : shared.idleMillis();
-        Future<?> unused = connection.loop().schedule(check, millis, TimeUnit.MILLISECONDS);
+        Future<?> unused = connection.loop().schedule(check, shared.idleMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Its answer shows how far the server has read, and its time-out that the connection is silent. */
+    private void ping(ServerConnection connection) {
+        long now = System.nanoTime();
+        connection.send(shared.ping().apply(address, topic), new Pending(now, now + PING_NANOS, false));
     }
 
     @Override
     public void onAnswer(ServerConnection connection) {
+        if (!stuck.isEmpty() && !connection.requests().hasLateUnread()) {
+            stuck.remove(connection);
+        }
         if (shared.deadConnections().hasDoubts()) {
             shared.deadConnections().answered(nameOf(connection));
         }
@@ -205,6 +238,14 @@ final class ServerLink implements ServerConnection.Owner {
         if (!isEnded.get() && shared.deadConnections().timedOut(nameOf(connection), sinceNanos, System.nanoTime())) {
             LOG.warn("{} does not answer, reconnecting", address);
             end();
+        }
+    }
+
+    @Override
+    public void onLateUnread(ServerConnection connection) {
+        if (hasMessages) {
+            stuck.add(connection);
+            ping(connection); // until the server answers, or the connection counts as dead
         }
     }
 

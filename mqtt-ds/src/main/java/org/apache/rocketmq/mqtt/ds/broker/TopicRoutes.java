@@ -95,6 +95,11 @@ public final class TopicRoutes {
         return types.getOrDefault(topic, TopicType.UNKNOWN).equals(TopicType.ORDINARY);
     }
 
+    /** This gateway has created the topic, so it takes batches before a route says so. */
+    public void created(String topic) {
+        types.putIfAbsent(topic, TopicType.ORDINARY);
+    }
+
     /** Whether a topic exists only in other clusters of the name server. */
     public CompletionStage<Boolean> isElsewhere(String topic) {
         return choice.isOnlyCluster()

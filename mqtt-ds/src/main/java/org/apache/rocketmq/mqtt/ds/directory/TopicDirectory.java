@@ -241,7 +241,10 @@ public final class TopicDirectory {
         return cluster.calls()
                 .admin()
                 .createTopic(broker, topic, queuesOfNewTopic)
-                .thenAccept(done -> LOG.info("topic={} created with {} queues on {}", topic, queuesOfNewTopic, broker));
+                .thenAccept(done -> {
+                    cluster.routes().created(topic);
+                    LOG.info("topic={} created with {} queues on {}", topic, queuesOfNewTopic, broker);
+                });
     }
 
     private CompletionStage<TopicQueues> findOrCreate(String topic) {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
-import java.util.concurrent.Executor;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,11 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,7 +138,8 @@ final class BatchSender {
         return groups;
     }
 
-    private record Group(List<Content> messages, long bytes, boolean mayWait, CompletableFuture<List<SendResponse>> responses) {}
+    private record Group(
+            List<Content> messages, long bytes, boolean mayWait, CompletableFuture<List<SendResponse>> responses) {}
 
     /** The groups for one queue that wait for a request. */
     private final class Lane {

@@ -109,6 +109,13 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     }
 
     @Test
+    void skipsNothingInANewTopicThatOnlyServicesHaveUsed() {
+        assertThat(skipper.end()).isCompleted();
+        assertThat(pullAt(1)).isNotDone();
+        assertThat(pulled).containsExactly(1L);
+    }
+
+    @Test
     void leavesThePullToTheBrokerIfSendsAreRare() {
         now += TimeUnit.SECONDS.toNanos(1);
         store(START, 1);

@@ -63,12 +63,12 @@ final class ServerLinkTest {
     /** Otherwise a search would miss a message that still waits in the broker's socket, and it would be stored twice. */
     @Test
     void aSearchWaitsUntilTheBrokerHasReadTheSendsOfAllLoops() throws Exception {
+        server.ignores(GET_MAX_OFFSET);
         awaitOwnConnection(one);
         CompletableFuture<RemotingCommand> unanswered = on(one, () -> call(SEND_BATCH_MESSAGE, LONG_MILLIS));
 
         CompletableFuture<RemotingCommand> search = call(QUERY_MESSAGE, LONG_MILLIS);
-        one.submit(() -> {}).get(20, SECONDS);
-        call(GET_MAX_OFFSET, LONG_MILLIS).get(20, SECONDS);
+        await().atMost(20, SECONDS).until(() -> server.asked().contains(GET_MAX_OFFSET)); // the ping
         assertThat(server.asked()).doesNotContain(QUERY_MESSAGE);
 
         on(one, () -> call(SEND_MESSAGE_V2, LONG_MILLIS)).get(20, SECONDS);
@@ -77,15 +77,36 @@ final class ServerLinkTest {
     }
 
     @Test
-    void aDeadConnectionOfOneLoopEndsTheLinkAlthoughOthersAnswer() {
+    void aSearchDoesNotWaitForTheAnswerToASlowSend() {
+        awaitOwnConnection(one);
+        CompletableFuture<RemotingCommand> slow = on(one, () -> call(SEND_BATCH_MESSAGE, LONG_MILLIS));
+        assertThat(call(QUERY_MESSAGE, LONG_MILLIS)).succeedsWithin(20, SECONDS);
+        assertThat(slow).isNotDone();
+    }
+
+    @Test
+    void sendsAgainWhenTheBrokerHasReadALateMessage() {
+        awaitOwnConnection(one);
+        assertThat(on(one, () -> call(SEND_BATCH_MESSAGE, 0))).failsWithin(20, SECONDS);
+        await().atMost(20, SECONDS)
+                .until(() -> call(SEND_MESSAGE_V2, LONG_MILLIS)
+                        .handle((answer, why) -> why == null)
+                        .join());
+        assertThat(closed).isEmpty();
+    }
+
+    @Test
+    void nothingOvertakesALateMessageUntilItsConnectionHasEnded_MQTT_4_6_0_5() {
+        server.ignores(GET_MAX_OFFSET);
         awaitOwnConnection(one);
         awaitOwnConnection(other);
         CompletableFuture<RemotingCommand> open = on(other, () -> call(SEND_BATCH_MESSAGE, LONG_MILLIS));
 
-        for (int i = 0; i < 2; i++) {
-            assertThat(on(other, () -> call(SEND_MESSAGE_V2, LONG_MILLIS))).succeedsWithin(20, SECONDS);
-            assertThat(on(one, () -> call(SEND_BATCH_MESSAGE, 0))).failsWithin(20, SECONDS);
-        }
+        assertThat(on(one, () -> call(SEND_BATCH_MESSAGE, 0))
+                        .exceptionallyCompose(late -> call(SEND_MESSAGE_V2, LONG_MILLIS))
+                        .handle((answer, why) -> why != null && AsyncRemotingClient.wasNotSent(why)))
+                .succeedsWithin(20, SECONDS)
+                .isEqualTo(true);
 
         Throwable fault =
                 open.handle((response, why) -> why).orTimeout(20, SECONDS).join();

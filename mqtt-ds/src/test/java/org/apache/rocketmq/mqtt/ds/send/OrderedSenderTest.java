@@ -78,7 +78,7 @@ final class OrderedSenderTest {
         Outgoing first = message(SECONDS.toNanos(1));
         Outgoing behind = message(SECONDS.toNanos(60));
         Outgoing atMostOnce = message(SECONDS.toNanos(60), true);
-        List.of(first, behind, atMostOnce).forEach(sender::add);
+        List.of(first, behind, atMostOnce).forEach(each -> sender.add(List.of(each)));
         await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
         await().atMost(20, SECONDS).until(first::isLate);
         delayed.run();
