@@ -165,6 +165,6 @@ final class ServerLinkTest {
     }
 
     private static <T> CompletableFuture<T> on(EventLoop loop, Supplier<CompletableFuture<T>> call) {
-        return CompletableFuture.supplyAsync(call, loop).join();
+        return loop.submit(call::get).syncUninterruptibly().getNow();
     }
 }
