@@ -48,11 +48,8 @@
     <allow pkg="org.apache.rocketmq"/>
     <allow pkg="com.google.gson"/>
     <allow pkg="com.google.common"/>
-    <subpackage name="broker">
-      <!-- Of the server of RocketMQ, which a test scripts, and of its client. -->
-      <allow class="io.netty.channel.Channel"/>
-      <allow class="io.netty.channel.ChannelHandlerContext"/>
-    </subpackage>
+    <!-- Event loops as clients have them, and the connections of a scripted server. -->
+    <allow pkg="io.netty.channel"/>
     <subpackage name="webhook">
       <allow pkg="com.sun.net.httpserver"/>
     </subpackage>

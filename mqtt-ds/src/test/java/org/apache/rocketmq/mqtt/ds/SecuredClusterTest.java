@@ -6,9 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -63,6 +69,7 @@ final class SecuredClusterTest {
         Subscriber subscriber = open.add(Subscriber.to("secured/x", routes, server));
         server.store().append(message()).toCompletableFuture().get(20, SECONDS);
         await().atMost(20, SECONDS).until(() -> subscriber.payloads().contains("hello"));
+        storesOnAnEventLoop(server);
 
         DataServer unknown = server(cluster, new ClusterAccess("", "gateway", "wrong", tls));
         unknown.start(Duration.ofSeconds(20));
@@ -82,6 +89,22 @@ final class SecuredClusterTest {
         assertThat(System.getProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm"))
                 .as("no need to switch off Netty's check of host names, which applies to the whole JVM")
                 .isNull();
+    }
+
+    /** An answer reaches the loop only on a connection of its own. */
+    private static void storesOnAnEventLoop(DataServer server) {
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        EventLoop loop = group.next();
+        server.eventLoops().use(group, NioSocketChannel.class);
+        try {
+            await().atMost(20, SECONDS)
+                    .until(() -> CompletableFuture.completedFuture(message())
+                            .thenComposeAsync(
+                                    each -> server.store().append(each).thenApply(stored -> loop.inEventLoop()), loop)
+                            .join());
+        } finally {
+            group.shutdownGracefully(0, 5, SECONDS).syncUninterruptibly();
+        }
     }
 
     private EmbeddedProcess secured(TlsFiles certificates) {

@@ -165,6 +165,8 @@ final class ServerLinkTest {
     }
 
     private static <T> CompletableFuture<T> on(EventLoop loop, Supplier<CompletableFuture<T>> call) {
-        return loop.submit(call::get).syncUninterruptibly().getNow();
+        return CompletableFuture.supplyAsync(() -> List.of(call.get()), loop)
+                .join()
+                .get(0); // without its answer
     }
 }
