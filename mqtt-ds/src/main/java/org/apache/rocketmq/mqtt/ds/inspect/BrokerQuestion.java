@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -32,13 +33,20 @@ final class BrokerQuestion {
             return CompletableFuture.failedStage(noAnswer(broker, null));
         }
         long askedAtNanos = System.nanoTime();
-        return cluster.commitLogs().refreshMark(broker).thenApply(done -> {
-            long end = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
-            if (end == StartPoint.UNKNOWN) {
-                throw noAnswer(broker, null);
-            }
-            return end;
-        });
+        LongSupplier end = () -> cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
+        return cluster.commitLogs()
+                .refreshMark(broker)
+                // It waits only as long as a SUBSCRIBE can, which is half the time of other questions.
+                .thenCompose(done -> end.getAsLong() == StartPoint.UNKNOWN && broker.answers()
+                        ? cluster.commitLogs().refreshMark(broker)
+                        : CompletableFuture.completedStage(null))
+                .thenApply(done -> {
+                    long found = end.getAsLong();
+                    if (found == StartPoint.UNKNOWN) {
+                        throw noAnswer(broker, null);
+                    }
+                    return found;
+                });
     }
 
     static GatewayException noAnswer(Broker broker, @Nullable Throwable cause) {
