@@ -36,7 +36,12 @@ final class ClusterSessionTest {
 
             await().atMost(PATIENCE_SECONDS, SECONDS)
                     .until(() -> second.page("/readyz").status() == 200);
-            assertThat(isSessionPresent(second, device)).isTrue();
+            // The gateway may not have noticed the loss yet, and rightly refuses a client while no member leads.
+            boolean isPresent = await().atMost(PATIENCE_SECONDS, SECONDS)
+                    .ignoreExceptionsMatching(fault -> fault instanceof MqttException refusal
+                            && refusal.getReasonCode() == MqttException.REASON_CODE_BROKER_UNAVAILABLE)
+                    .until(() -> isSessionPresent(second, device), answer -> true);
+            assertThat(isPresent).isTrue();
         }
     }
 
