@@ -174,11 +174,7 @@ final class AsyncRemotingClient implements AutoCloseable {
         long now = System.nanoTime();
         Pending pending =
                 new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
-        ServerLink link = links.get(target);
-        send(
-                link == null ? links.computeIfAbsent(target, first -> new ServerLink(first, shared)) : link,
-                request,
-                pending);
+        send(linkTo(target), request, pending);
         String server = address == null ? NAME_SERVER : address;
         return pending.answer.handle((response, fault) -> {
             if (fault == null && response.getCode() == ResponseCode.GO_AWAY) { // a server that stops has done nothing
@@ -191,6 +187,11 @@ final class AsyncRemotingClient implements AutoCloseable {
             boolean unused = accessDenial.check(server, code, header, response);
             return response;
         });
+    }
+
+    private ServerLink linkTo(String address) {
+        ServerLink link = links.get(address); // takes no lock
+        return link == null ? links.computeIfAbsent(address, first -> new ServerLink(first, shared)) : link;
     }
 
     private RemotingCommand request(

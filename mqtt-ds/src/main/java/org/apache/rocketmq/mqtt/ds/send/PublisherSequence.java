@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +29,6 @@ final class PublisherSequence {
 
     /** A burst takes two requests after each other. */
     private static final int SMALLEST_BURST = 3;
-
-    private static final long MOST_BYTES_IN_BURST = 256 << 10;
 
     private final ClientId publisher;
     private final Senders senders;
@@ -145,19 +142,12 @@ final class PublisherSequence {
             return List.of();
         }
         List<Publication> burst = new ArrayList<>();
-        Set<QueueName> queues = new HashSet<>();
         Set<TopicName> topics = new HashSet<>();
-        int nameBytes = 0;
-        long bytes = 0;
+        BurstSize size = new BurstSize();
         for (Publication each : waiting) {
-            for (QueueName queue : each.original().queues()) {
-                nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
-            }
-            bytes += each.weight();
-            boolean fits = burst.size() < Reference.MOST
-                    && bytes <= MOST_BYTES_IN_BURST
-                    && DispatchLists.fit(queues.size(), nameBytes);
-            if (!fits || each.hasCopies() || each.original().outgoing().mayBeStored()) {
+            if (!size.add(each)
+                    || each.hasCopies()
+                    || each.original().outgoing().mayBeStored()) {
                 break;
             }
             burst.add(each);

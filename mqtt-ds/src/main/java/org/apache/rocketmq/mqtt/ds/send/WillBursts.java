@@ -4,14 +4,11 @@ package org.apache.rocketmq.mqtt.ds.send;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 
@@ -25,7 +22,6 @@ final class WillBursts {
 
     private static final int MOST_FLIGHTS = 2;
     private static final int BURSTS_IN_FLIGHT = 4;
-    private static final long MOST_BYTES_IN_BURST = 256 << 10;
 
     private final Senders senders;
     private final BurstWriter writer;
@@ -107,18 +103,8 @@ final class WillBursts {
 
     private static List<Publication> removeFirstThatFit(ArrayDeque<Publication> waiting) {
         List<Publication> burst = new ArrayList<>();
-        Set<QueueName> queues = new HashSet<>();
-        int nameBytes = 0;
-        long bytes = 0;
-        while (!waiting.isEmpty() && burst.size() < Reference.MOST) {
-            Publication next = waiting.getFirst();
-            for (QueueName queue : next.queues()) {
-                nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
-            }
-            bytes += next.weight();
-            if (!burst.isEmpty() && (bytes > MOST_BYTES_IN_BURST || !DispatchLists.fit(queues.size(), nameBytes))) {
-                break;
-            }
+        BurstSize size = new BurstSize();
+        while (!waiting.isEmpty() && (size.add(waiting.getFirst()) || burst.isEmpty())) {
             burst.add(waiting.removeFirst());
         }
         return burst;

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.send;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+
+/** Counts the messages of a burst while it is put together. Not thread-safe. */
+final class BurstSize {
+
+    private static final long MOST_BYTES = 256 << 10;
+
+    private final Set<QueueName> queues = new HashSet<>();
+    private int messages;
+    private int nameBytes;
+    private long bytes;
+
+    /** Counts a message, and returns whether all counted ones fit one burst. */
+    boolean add(Publication publication) {
+        for (QueueName queue : publication.queues()) {
+            nameBytes += queues.add(queue) ? queue.value().length() + 1 : 0;
+        }
+        bytes += publication.weight();
+        messages++;
+        return messages <= Reference.MOST && bytes <= MOST_BYTES && DispatchLists.fit(queues.size(), nameBytes);
+    }
+}
