@@ -64,7 +64,7 @@ is_usable() {
     [ -s "$2" ] && run_trial "$1" "$required" "$(archive_option "$2")" -XX:+VerifySharedSpaces -version
 }
 
-# begin_recording ROLE CLASS ARGUMENT...: starts a trial whose JVM writes what it has loaded when it ends
+# begin_recording ROLE CLASS ARGUMENT...: starts a trial. When it ends, its JVM writes the loaded classes to a file
 begin_recording() {
     recorded=$1
     shift

@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
  * that turn light queues on.
  *
  * @param libraries folder with the jars
- * @param logging a configuration of Logback for RocketMQ 4.9, whose jars have none
+ * @param logging a Logback configuration. The jars of RocketMQ 4.9 contain none
  */
 record RocketMqRelease(String version, Path libraries, Path logging) implements Launcher {
     private static final Pattern BROKER_JAR = Pattern.compile("rocketmq-broker-([\\w.-]+)\\.jar");

@@ -49,7 +49,7 @@ record Dispatch(
         return new Dispatch(stored, position, key, message, queues, mayBeStored, done);
     }
 
-    /** For the queues that a reference has named, but whose entries the broker has dropped. */
+    /** For the queues that a reference names, but that the broker has not added it to. */
     Dispatch replacing(Set<String> dropped) {
         Set<QueueName> lacking = new LinkedHashSet<>(queues);
         lacking.removeIf(queue -> !dropped.contains(queue.value()));

@@ -12,9 +12,9 @@ import org.apache.rocketmq.mqtt.ds.broker.OwnOffsets.Run;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
 
 /**
- * A consume queue whose pulls pass over the messages that this gateway has stored, as a filter at the broker would.
- * Reading them back costs as much as storing them. The answers to sends name their offsets, so while they come steadily
- * and without a gap, nobody else has stored a message. One pull runs at a time and owns the state.
+ * Reads a consume queue without the messages that this gateway has stored: reading them back costs as much as storing
+ * them. The broker answers each send with the offset of the message. If these offsets have no gap, the queue has no
+ * other message between them. One pull runs at a time and owns the state.
  */
 public final class OwnMessageSkipper implements ConsumeQueue {
 

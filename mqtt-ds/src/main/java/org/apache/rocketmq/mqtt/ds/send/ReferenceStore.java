@@ -31,7 +31,7 @@ public interface ReferenceStore {
      * What a search has found.
      *
      * @param reference null if a copy has the key, or if the brokers do not tell
-     * @param dropped the light queues of the reference whose entries the broker has dropped
+     * @param dropped the light queues that the broker has not added the reference to
      */
     record Found(@Nullable Reference reference, Set<String> dropped) {}
 
