@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
@@ -58,6 +59,9 @@ public final class WillPublisher {
     /** The epoch of each client whose connection had a will and ended with DISCONNECT a short time ago. */
     private final Map<ClientId, Long> discarded = new ConcurrentHashMap<>();
 
+    /** Other nodes get the wills that were due to this one when it loses its lease. */
+    private final AtomicInteger leaseLosses = new AtomicInteger();
+
     WillPublisher(PublishStore store, Ports ports, PendingWrites pendingWrites, Counter refused) {
         this.store = store;
         this.due = ports.wills();
@@ -65,6 +69,7 @@ public final class WillPublisher {
         this.pauses = ports.pauses();
         this.pendingWrites = pendingWrites;
         this.refused = refused;
+        ports.sessions().onLoss(leaseLosses::incrementAndGet);
     }
 
     /** Publishes, from now on, the wills of dead nodes that become due to this node. */
@@ -170,8 +175,10 @@ public final class WillPublisher {
         return done;
     }
 
+    /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */
     private Attempt firstAttempt(DueWill will) {
-        return new FirstWillAttempt(will.key(), pauses.now(), nodes::isLeaseSure);
+        int losses = leaseLosses.get();
+        return new FirstWillAttempt(will.key(), pauses.now(), () -> nodes.isLeaseSure() && leaseLosses.get() == losses);
     }
 
     private Attempt attempt(DueWill will, boolean mayBeStored) {

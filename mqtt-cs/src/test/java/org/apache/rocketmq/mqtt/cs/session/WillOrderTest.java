@@ -96,6 +96,26 @@ final class WillOrderTest {
     }
 
     @Test
+    void searchesForTheWillOfADeadNodeIfTheLeaseWasLostWhileTheFirstAttemptWaited() {
+        ClientId device = new ClientId("device");
+        fakes.metadata.claim(
+                device, true, new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false));
+        fakes.untriedWills.add(device);
+        gateway.publishDueWills();
+        fakes.appends.shut();
+        fakes.metadata.nodeDied();
+        gateway.run();
+
+        fakes.metadata.takenForDead(); // the node has a new lease before the store asks for its permission
+        fakes.appends.open();
+        gateway.run();
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(fakes.lookedFor).hasValue(1);
+        assertThat(fakes.metadata.due()).isEmpty();
+    }
+
+    @Test
     void publishesAllOfManyWillsOfADeadNode() {
         watcher.subscribe("status", 0);
         Will will = new Will(new TopicName("status"), Payload.ofUtf8("offline"), Qos.AT_MOST_ONCE, false);
