@@ -31,21 +31,16 @@ public final class OwnMessageSkipper implements ConsumeQueue {
 
     private final ConsumeQueue queue;
     private final OwnOffsets own;
-    private final LongSupplier logGeneration;
+    private final Broker broker;
     private final Scheduler scheduler;
     private final LongSupplier nanoTime;
 
     private long unknownAt = -1; // the queue has a message there that no send is known to have stored
 
-    OwnMessageSkipper(
-            ConsumeQueue queue,
-            OwnOffsets own,
-            LongSupplier logGeneration,
-            Scheduler scheduler,
-            LongSupplier nanoTime) {
+    OwnMessageSkipper(ConsumeQueue queue, OwnOffsets own, Broker broker, Scheduler scheduler, LongSupplier nanoTime) {
         this.queue = queue;
         this.own = own;
-        this.logGeneration = logGeneration;
+        this.broker = broker;
         this.scheduler = scheduler;
         this.nanoTime = nanoTime;
     }
@@ -55,7 +50,7 @@ public final class OwnMessageSkipper implements ConsumeQueue {
         return queue -> new OwnMessageSkipper(
                 ConsumeQueue.at(calls, holdMillis).apply(queue),
                 calls.sends().ownOffsetsIn(queue),
-                queue.broker()::logGeneration,
+                queue.broker(),
                 scheduler,
                 System::nanoTime);
     }
@@ -66,7 +61,9 @@ public final class OwnMessageSkipper implements ConsumeQueue {
         long now = nanoTime.getAsLong();
         boolean isSteady = run.isLast() && now - run.previousNanos() < 2 * QUIET_NANOS;
         boolean isWorthIt = run.end() - run.first() >= SHORTEST_RUN && (isSteady || run.end() - offset > max);
-        if (filter.isSql() || offset == unknownAt || !isWorthIt) {
+        boolean isFiltered = filter.isSql() && broker.capabilities().filtersByProperty();
+        // Only the master tells the end of the queue, but a slave answers pulls.
+        if (isFiltered || !broker.answers() || offset == unknownAt || !isWorthIt) {
             return queue.pull(filter, offset, max);
         }
         CompletableFuture<Void> over = new CompletableFuture<>();
@@ -75,7 +72,7 @@ public final class OwnMessageSkipper implements ConsumeQueue {
     }
 
     private Run runBefore(long offset) {
-        return own.runBefore(offset, logGeneration.getAsLong());
+        return own.runBefore(offset, broker.logGeneration());
     }
 
     private void watch(long offset, long sinceNanos, CompletableFuture<Void> over) {

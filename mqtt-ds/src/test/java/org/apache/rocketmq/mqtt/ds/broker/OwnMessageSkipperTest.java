@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,13 +24,14 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     private final List<Long> pulled = new ArrayList<>();
     private final List<Runnable> tasks = new ArrayList<>();
     private long now;
-    private long generation;
     private long position;
     private long indexed;
-    private final ConsumeQueue skipper = new OwnMessageSkipper(this, own, () -> generation, this, () -> now);
+    private final Broker broker = Brokers.knownTo(9_000_000);
+    private final ConsumeQueue skipper = new OwnMessageSkipper(this, own, broker, this, () -> now);
 
     @BeforeEach
     void storeFirstRun() {
+        broker.capabilities.update(BrokerCapabilities::withoutPropertyFilter);
         store(0, SHORTEST_RUN - 1);
         store(SHORTEST_RUN - 1, 1);
     }
@@ -73,7 +75,7 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     @Test
     void takesAnswersInAnotherOrderForNoGap() {
         CompletableFuture<PullResponse> pull = pullAt(START);
-        own.stored(START + 1, 1, position + 2, generation, now);
+        own.stored(START + 1, 1, position + 2, broker.logGeneration(), now);
         store(START, 1);
         indexed = START + 2;
         lookUntilQuiet();
@@ -93,7 +95,7 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     void skipsNothingAfterTheBrokerLostMessages() {
         CompletableFuture<PullResponse> pull = pullAt(START);
         store(START, 10);
-        generation++;
+        assertThat(Brokers.endsAt(broker, 0)).isTrue();
         look();
         assertThat(pulled).containsExactly(START);
         assertThat(pull).isNotDone();
@@ -116,6 +118,24 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     }
 
     @Test
+    void leavesThePullToABrokerThatFilters() {
+        broker.capabilities.update(before -> BrokerCapabilities.UNKNOWN);
+        store(START, 100);
+
+        assertThat(pullAt(START)).isNotDone();
+        assertThat(pulled).containsExactly(START);
+    }
+
+    @Test
+    void leavesThePullToASlaveWhileTheMasterIsAway() {
+        store(START, 100);
+        Brokers.leaveOut(broker);
+
+        assertThat(pullAt(START)).isNotDone();
+        assertThat(pulled).containsExactly(START);
+    }
+
+    @Test
     void leavesThePullToTheBrokerIfSendsAreRare() {
         now += TimeUnit.SECONDS.toNanos(1);
         store(START, 1);
@@ -124,12 +144,13 @@ final class OwnMessageSkipperTest implements ConsumeQueue, Scheduler {
     }
 
     private void store(long first, int count) {
-        own.stored(first, count, ++position, generation, now);
+        own.stored(first, count, ++position, broker.logGeneration(), now);
         indexed = first + count;
     }
 
     private CompletableFuture<PullResponse> pullAt(long offset) {
-        return skipper.pull(PullFilter.ALL, offset, 32).toCompletableFuture();
+        return skipper.pull(PullFilter.sql(GatewayMark.SQL_IS_ABSENT), offset, 32)
+                .toCompletableFuture();
     }
 
     private void look() {
