@@ -85,6 +85,41 @@ final class RefusedMessagesTest {
         subscriber.close();
     }
 
+    /** With {@code enableCompaction}, pulls do not show the offset in the commit log that a reference would need. */
+    @Test
+    void copiesALargeMessageOfAServiceInACompactionTopic() throws Exception {
+        TopicConfig compacted = new TopicConfig(topic, 1, 1);
+        compacted.setAttributes(Map.of("+cleanup.policy", "COMPACTION"));
+        ADMIN.createAndUpdateTopicConfig(ROCKETMQ.brokerAddr(), compacted);
+        Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
+        long references = GATEWAY.meters.count("mqtt_store_references");
+        DefaultMQProducer service = service();
+        try {
+            await().atMost(20, SECONDS).until(() -> {
+                service.send(keyed("first"));
+                return !subscriber.received().isEmpty();
+            });
+            String large = "x".repeat(40_000);
+
+            service.send(keyed(large));
+
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().contains(large));
+            assertThat(GATEWAY.meters.count("mqtt_store_references")).isEqualTo(references);
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+            subscriber.close();
+        }
+    }
+
+    private MessageExt keyed(String body) {
+        MessageExt message = new MessageExt();
+        message.setTopic(topic);
+        message.setKeys("key");
+        message.setBody(body.getBytes(StandardCharsets.UTF_8));
+        message.putUserProperty("originMqttTopic", topic + "/x");
+        return message;
+    }
+
     /** Else the topic would keep the last message of each request. */
     @Test
     void usesTheMqttTopicAsKeyEvenIfTheFirstMessageHasCorrelationData() throws Exception {

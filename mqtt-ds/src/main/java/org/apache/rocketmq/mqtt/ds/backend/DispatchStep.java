@@ -73,6 +73,7 @@ final class DispatchStep {
                 each -> isCheaperAsReference(each, counts, references)
                         && !each.again()
                         && !InnerBatches.isPart(each.stored()) // it has no log position of its own
+                        && references.showsLogOffsets(broker, each.stored().getTopic())
                         && nowMillis - each.stored().getStoreTimestamp() < OLDEST_MILLIS
                         && ReferenceStore.canName(each.queues())
                         && references.canReferAt(broker, each.message()));
@@ -112,7 +113,7 @@ final class DispatchStep {
                 && (!named.addAll(next.queues()) || ReferenceStore.canName(named));
     }
 
-    /** The store keeps the order of copies within a topic, but not across topics. */
+    /** The copies of a step keep their order within a topic, but not across topics. */
     private boolean canCopy(Dispatch next) {
         return !referred.mustPrecede(next) && !copied.groups.contains(next.group());
     }

@@ -84,6 +84,11 @@ final class QueueDispatcher implements QueueHandler {
 
     /** Names the original message and the handler, but not the queues: they may differ when it is repeated. */
     private String key(String handler, long position, MessageExt stored) {
+        if (!store.references().showsLogOffsets(broker, stored.getTopic())) {
+            // Messages of other queues have the same position. The time differs if an offset is used again.
+            return "feed-" + handler + '-' + stored.getTopic() + '/' + stored.getQueueId() + '/'
+                    + stored.getQueueOffset() + '/' + stored.getStoreTimestamp() + '-' + broker.name();
+        }
         String part = InnerBatches.isPart(stored) ? "." + stored.getQueueOffset() : "";
         return "feed-" + handler + '-' + position + part + '-' + broker.name();
     }
@@ -129,7 +134,11 @@ final class QueueDispatcher implements QueueHandler {
         if (!step.referred().isEmpty()) {
             all.add(refer(step.referred()));
         }
-        step.copied().forEach(each -> all.add(copy(each)));
+        // The store refuses a copy at once if it has no memory, and would take the next one of the topic.
+        step.copied().stream()
+                .collect(Collectors.groupingBy(each -> each.message().topic(), LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(ofTopic -> all.add(inTurn(ofTopic, this::copy)));
         return Stages.all(all);
     }
 

@@ -53,6 +53,10 @@ public record BrokerCapabilities(
                 facts.waitsForSlave());
     }
 
+    public boolean hasTieredStorage() {
+        return findings.stream().anyMatch(finding -> finding.key().equals(Finding.TIERED_STORAGE));
+    }
+
     /** Whether the broker may tell its replication status. */
     boolean tellsLogEnd() {
         return BrokerVersion.parse(version)

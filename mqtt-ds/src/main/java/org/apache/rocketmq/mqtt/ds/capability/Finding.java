@@ -16,6 +16,9 @@ public record Finding(
     public static final String VERSION = "version";
     public static final String ACCESS = "access";
 
+    /** The setting has a finding only if it names tiered storage. */
+    public static final String TIERED_STORAGE = "messageStorePlugIn";
+
     /** The setting of the gateway, not of a broker. */
     private static final String WAIT_FOR_SLAVE = "waitForSlave";
 

@@ -223,7 +223,7 @@ public enum Requirement {
 
     /** Tiered storage keeps the queues of topics, but no light queues. */
     private static Optional<Finding> localLog(BrokerFacts facts) {
-        String key = "messageStorePlugIn";
+        String key = Finding.TIERED_STORAGE;
         String expected = "fileReservedTime is longer than devices are away";
         String meaning = "devices receive no messages from tiered storage, only those that are still on the disk";
         return facts.setting(key)

@@ -40,6 +40,12 @@ public interface ReferenceStore {
         return DispatchLists.portions(queues).size() == 1;
     }
 
+    /**
+     * Whether pulls of a topic show where its messages are in the commit log. Compaction topics and tiered storage
+     * replace this offset by one in the files of the consume queue.
+     */
+    boolean showsLogOffsets(Broker broker, String topic);
+
     /** Whether all gateways read references, and a copy of the message would go to this broker. */
     boolean canReferAt(Broker broker, Message message);
 

@@ -54,6 +54,12 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     @Override
+    public boolean showsLogOffsets(Broker broker, String topic) {
+        return !senders.cluster().routes().isCompacted(topic)
+                && !broker.capabilities().hasTieredStorage();
+    }
+
+    @Override
     public boolean canReferAt(Broker broker, Message message) {
         TopicQueues queues = senders.context().topics().known(topic());
         int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());

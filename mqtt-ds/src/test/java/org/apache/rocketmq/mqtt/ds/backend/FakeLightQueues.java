@@ -36,7 +36,9 @@ final class FakeLightQueues implements LightQueueDispatcher.QueueStore, Referenc
     final Set<String> dropping = new HashSet<>(); // the broker drops the entries of references in these queues
     Predicate<Message> atHome = message -> true;
     boolean hasPeer;
+    boolean showsLogOffsets = true;
     boolean losesAnswers;
+    int copiesWithoutMemory; // so many fail at once
     int searches;
 
     private final Map<String, Found> byKey = new HashMap<>();
@@ -68,6 +70,10 @@ final class FakeLightQueues implements LightQueueDispatcher.QueueStore, Referenc
     @Override
     public CompletionStage<Void> store(
             Message message, Collection<QueueName> queues, String key, boolean again, BooleanSupplier wanted) {
+        if (copiesWithoutMemory > 0) {
+            copiesWithoutMemory--;
+            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "no memory"));
+        }
         CompletableFuture<Void> done = new CompletableFuture<>();
         open.add(new Request(message.topic(), () -> {
             if (!(again && byKey.containsKey(key))) {
@@ -124,6 +130,11 @@ final class FakeLightQueues implements LightQueueDispatcher.QueueStore, Referenc
     public CompletionStage<Optional<Found>> find(Broker broker, Sought sought) {
         searches++;
         return CompletableFuture.completedStage(Optional.ofNullable(byKey.get(sought.key())));
+    }
+
+    @Override
+    public boolean showsLogOffsets(Broker broker, String topic) {
+        return showsLogOffsets;
     }
 
     @Override

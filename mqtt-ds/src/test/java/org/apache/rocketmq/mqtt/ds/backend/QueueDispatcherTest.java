@@ -44,6 +44,7 @@ final class QueueDispatcherTest {
     private final QueueAddress address = new QueueAddress(broker, "t", 0);
     private final FakeConsumeQueue source = new FakeConsumeQueue(broker, START);
     private final FakeLightQueues lightQueues = new FakeLightQueues();
+    private final DelayedTasks delayed = new DelayedTasks();
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final AtomicLong checkpoint = new AtomicLong(ShardCheckpoints.NONE);
 
@@ -86,6 +87,25 @@ final class QueueDispatcherTest {
         assertThat(lightQueues.stored).containsExactlyInAnyOrder("0", "1", "2");
     }
 
+    /** In compaction topics and tiered storage, each queue counts its log offsets from 0. */
+    @Test
+    void copiesEachMessageOnceIfPullsShowOtherLogOffsets() {
+        subscribe("t/a");
+        lightQueues.showsLogOffsets = false;
+        MessageExt first = send("t/a", LARGE);
+        start();
+        dispatch();
+        MessageExt second = send("t/a", LARGE);
+        second.setCommitLogOffset(first.getCommitLogOffset());
+        first.setCommitLogOffset(START + 1);
+
+        checkpoint.set(broker.counted(0));
+        start();
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("0", "1");
+    }
+
     @Test
     void keepsTheOrderOfATopicWithCopiesAndReferences() {
         subscribe("t/a", "t/b");
@@ -97,6 +117,20 @@ final class QueueDispatcherTest {
         dispatch();
 
         assertThat(lightQueues.stored).containsExactly("[0, 1]", "2");
+    }
+
+    @Test
+    void keepsTheOrderOfATopicIfACopyHasToWaitForMemory() {
+        subscribe("t/a", "t/b");
+        lightQueues.copiesWithoutMemory = 1;
+        start();
+        send("t/a", "t/a", "t/b");
+
+        dispatch();
+        delayed.run();
+        dispatch();
+
+        assertThat(lightQueues.stored).containsExactly("2", "0", "1");
     }
 
     @Test
@@ -224,7 +258,6 @@ final class QueueDispatcherTest {
     private void start() {
         source.held.clear();
         lightQueues.dropRequests();
-        DelayedTasks delayed = new DelayedTasks();
         QueueDirectory queues = new QueueDirectory(routes);
         RoutedMessageHandler handler = new RoutedMessageHandler(
                 new ServiceTopics(new ParentTopics("default", Set.of()), Set.of()),
