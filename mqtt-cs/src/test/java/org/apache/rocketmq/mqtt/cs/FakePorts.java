@@ -82,6 +82,9 @@ public final class FakePorts {
     public final PortControl findAnswers = new PortControl();
 
     public final PortControl starts = new PortControl();
+    /** The step that follows the route of a subscription which is stored first. */
+    public final PortControl backendReads = new PortControl();
+
     public final PortControl claims = new PortControl();
     /** Delays the results of session claims. */
     public final PortControl claimAnswers = new PortControl();
@@ -283,6 +286,11 @@ public final class FakePorts {
         }
 
         @Override
+        public boolean mayHave(TopicFilter filter) {
+            return routes.mayHave(filter);
+        }
+
+        @Override
         public boolean hasPeer(ClientId client) {
             return routes.hasPeer(client);
         }
@@ -332,6 +340,11 @@ public final class FakePorts {
         @Override
         public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
             return starts.pass(() -> store.startPoint(filter));
+        }
+
+        @Override
+        public CompletionStage<Void> routeAdded(TopicFilter filter) {
+            return backendReads.pass(() -> store.routeAdded(filter));
         }
 
         @Override

@@ -38,6 +38,19 @@ public interface LightQueues {
      */
     CompletionStage<StartPoint> startPoint(TopicFilter filter);
 
+    /**
+     * The first half of {@link #startPoint}, for a filter that has no route yet. Every message that was stored before
+     * this call is before the returned point. {@link #routeAdded} must follow.
+     */
+    default CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+        return startPoint(filter);
+    }
+
+    /** The second half of {@link #startPoint}: every message that is stored after completion is in the filter's queue. */
+    default CompletionStage<Void> routeAdded(TopicFilter filter) {
+        return startPoint(filter).thenAccept(later -> {});
+    }
+
     /** A start point without a new request, for the queue of a client that has just connected. */
     StartPoint recentPoint();
 

@@ -21,6 +21,11 @@ public interface RouteTable {
     /** Calls {@code found} once for each distinct filter that matches the topic. */
     void match(TopicName topic, Consumer<TopicFilter> found);
 
+    /** False if no node and no stored session has the filter. */
+    default boolean mayHave(TopicFilter filter) {
+        return true;
+    }
+
     /** Whether a client is connected to any node or has a stored session, so that it can receive direct messages. */
     boolean hasPeer(ClientId client);
 

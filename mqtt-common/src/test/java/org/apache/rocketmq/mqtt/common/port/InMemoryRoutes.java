@@ -62,6 +62,11 @@ public final class InMemoryRoutes implements RouteTable {
     }
 
     @Override
+    public synchronized boolean mayHave(TopicFilter filter) {
+        return filters.containsKey(filter);
+    }
+
+    @Override
     public synchronized boolean hasPeer(ClientId client) {
         return peers.containsKey(client);
     }

@@ -133,6 +133,22 @@ public abstract class MessageStoreContract extends StoreContract {
     }
 
     @Test
+    void startPointBeforeTheRouteExcludesTheMessagesOfAnEarlierRoute() {
+        TopicFilter filter = new TopicFilter(root + "/a");
+        join(subject.routes().add(filter));
+        publish(root + "/a", "earlier");
+        subject.routes().remove(filter);
+
+        QueueFollower reader = watch(subject.queues().queueOf(filter), join(subject.queues().startPointBeforeRoute(filter)));
+        join(subject.routes().add(filter));
+        join(subject.queues().routeAdded(filter));
+        publish(root + "/a", "later");
+
+        await().atMost(PATIENCE).until(() -> reader.count() > 0);
+        assertThat(reader.payloads()).containsExactly("later");
+    }
+
+    @Test
     void notifiesANewSubscriberOfAnActiveQueue() {
         TopicFilter filter = new TopicFilter(root + "/a");
         QueueFollower first = subscribe(root + "/a");

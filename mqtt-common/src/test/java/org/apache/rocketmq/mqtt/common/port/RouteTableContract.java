@@ -69,6 +69,15 @@ public abstract class RouteTableContract {
     }
 
     @Test
+    void hasOnlyTheFiltersThatWereAdded() {
+        add("a/+");
+        assertThat(routes.mayHave(new TopicFilter("a/+"))).isTrue();
+        assertThat(routes.mayHave(new TopicFilter("a/b"))).isFalse();
+        remove("a/+");
+        Awaitility.await().until(() -> !routes.mayHave(new TopicFilter("a/+")));
+    }
+
+    @Test
     void wildcardsSkipReservedTopics_MQTT_4_7_2_1() {
         add("#");
         add("+/b");

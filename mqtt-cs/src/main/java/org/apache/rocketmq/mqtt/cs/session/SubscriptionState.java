@@ -31,6 +31,9 @@ final class SubscriptionState {
     /** Whether the route of this node exists. */
     boolean routed;
 
+    /** Whether the subscription gets its start point and is stored before the route of this node is added. */
+    boolean isStoredFirst;
+
     /** Why the last attempt of the present step has failed; null if none has. */
     @Nullable
     String failure;
@@ -115,12 +118,17 @@ final class SubscriptionState {
 
     /** What an unfinished subscription waits for, for the log. */
     String obstacle() {
-        String step = isDelivering()
-                ? "the metadata has not stored it"
-                : filter.isShared()
-                        ? "its group is not ready"
-                        : routed ? "RocketMQ has not told its start point" : "the metadata has not added its route";
-        return failure == null ? step : step + ": " + failure;
+        return failure == null ? missingStep() : missingStep() + ": " + failure;
+    }
+
+    private String missingStep() {
+        if (isDelivering() && !(isStoredFirst && isStored())) {
+            return "the metadata has not stored it";
+        } else if (filter.isShared()) {
+            return "its group is not ready";
+        }
+        boolean awaitsRoute = !routed && (!isStoredFirst || isDelivering());
+        return awaitsRoute ? "the metadata has not added its route" : "RocketMQ has not told its start point";
     }
 
     boolean isDelivering() {

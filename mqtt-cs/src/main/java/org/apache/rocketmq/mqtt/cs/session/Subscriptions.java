@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.QUOTA_EXCEEDED;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.SUCCESS;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.UNSPECIFIED_ERROR;
@@ -49,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>get the start point in the filter's light queue, and deliver from there;
  *   <li>store the subscription, if the session is persistent.
  * </ol>
+ *
+ * <p>A persistent session adds the route last if the filter has none anywhere. The store adds it with the subscription
+ * then, so the metadata gets one command.
  *
  * <p>Most device libraries ignore an error in the SUBACK, so a step that fails is repeated. Owns the subscriptions and
  * their routes, until {@link #close}. Event loop only.
@@ -158,7 +163,11 @@ final class Subscriptions {
     /** Decides each request of a packet, now or later, as if each had its own packet [MQTT-3.8.4-4]. */
     void subscribe(PendingSubscribe pending) {
         Map<SubscriptionState, List<Request>> changed = new LinkedHashMap<>(0);
-        pending.requests.forEach(request -> subscribe(request, changed));
+        List<SubscriptionState> unrouted = new ArrayList<>(0);
+        pending.requests.forEach(request -> subscribe(request, changed, unrouted));
+        if (!unrouted.isEmpty()) {
+            findStartPointsBeforeRoutes(unrouted);
+        }
         // The start point is ignored, because these subscriptions keep their positions.
         changed.forEach((subscription, requests) -> store(
                 subscription,
@@ -167,8 +176,11 @@ final class Subscriptions {
                         request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
     }
 
-    /** @param changed gets the request if its subscription exists and only its QoS and options must be stored */
-    private void subscribe(Request request, Map<SubscriptionState, List<Request>> changed) {
+    /**
+     * @param changed gets the request if its subscription exists and only its QoS and options must be stored
+     * @param unrouted gets a new subscription that is stored before its route is added
+     */
+    private void subscribe(Request request, Map<SubscriptionState, List<Request>> changed, List<SubscriptionState> unrouted) {
         Subscription wanted = request.wanted;
         SubscriptionState existing = subscriptions.get(wanted.filter());
         int refusal = checks.check(connection.client(), wanted, request.packet.order);
@@ -191,10 +203,20 @@ final class Subscriptions {
             subscription.waiting.add(request);
             subscription.addRequest(request);
             request.isNew = true;
-            addRoute(subscription, request.packet.order);
+            if (canBeStoredFirst(wanted.filter())) {
+                subscription.isStoredFirst = true;
+                unrouted.add(subscription);
+            } else {
+                addRoute(subscription, request.packet.order);
+            }
         } else {
             decide(request, QUOTA_EXCEEDED);
         }
+    }
+
+    /** The queue of a filter with a route gets messages meanwhile, which other nodes would not announce to this one. */
+    private boolean canBeStoredFirst(TopicFilter filter) {
+        return writer.isStored() && !filter.isShared() && !routes.mayHave(filter) && queues.canDeliver();
     }
 
     private SubscriptionState add(Subscription requested) {
@@ -268,9 +290,30 @@ final class Subscriptions {
                 onFailure);
     }
 
+    /** Continues when all are known, so that the filters of a packet share a write. */
+    private void findStartPointsBeforeRoutes(List<SubscriptionState> unrouted) {
+        List<CompletionStage<StartPoint>> points = unrouted.stream().map(this::askStartPoint).toList();
+        Runnable next = () -> {
+            for (int i = 0; i < points.size(); i++) {
+                awaitStartPoint(unrouted.get(i), points.get(i));
+            }
+        };
+        connection.call(() -> Stages.all(points), all -> next.run(), fault -> next.run());
+    }
+
     private void findStartPoint(SubscriptionState subscription) {
+        awaitStartPoint(subscription, askStartPoint(subscription));
+    }
+
+    private CompletionStage<StartPoint> askStartPoint(SubscriptionState subscription) {
+        TopicFilter filter = subscription.filter;
+        return PortCall.invoke(
+                () -> subscription.isStoredFirst ? queues.startPointBeforeRoute(filter) : queues.startPoint(filter));
+    }
+
+    private void awaitStartPoint(SubscriptionState subscription, CompletionStage<StartPoint> point) {
         connection.call(
-                () -> queues.startPoint(subscription.filter),
+                () -> point,
                 from -> deliver(subscription, from),
                 fault -> failed(subscription, fault, () -> findStartPoint(subscription)));
     }
@@ -289,7 +332,26 @@ final class Subscriptions {
             }
             meters.subscriptions.up();
         }
-        store(subscription, from, () -> decideAll(subscription, SUCCESS));
+        store(subscription, from, () -> finish(subscription));
+    }
+
+    /** Grants a stored subscription, after the steps that {@link #canBeStoredFirst} has put off. */
+    private void finish(SubscriptionState subscription) {
+        Consumer<Throwable> onFailure = fault -> failed(subscription, fault, () -> finish(subscription));
+        if (!subscription.isStoredFirst || subscription.ended || connection.hasEnded()) {
+            decideAll(subscription, SUCCESS);
+        } else if (subscription.routed) {
+            connection.call(
+                    () -> queues.routeAdded(subscription.filter), done -> decideAll(subscription, SUCCESS), onFailure);
+        } else {
+            connection.call(
+                    () -> routes.add(subscription.filter),
+                    added -> {
+                        routeAdded(subscription);
+                        finish(subscription);
+                    },
+                    onFailure);
+        }
     }
 
     /** Stores a subscription before it is granted [MQTT-3.1.2-4]. */
@@ -324,6 +386,10 @@ final class Subscriptions {
 
     private void refuse(SubscriptionState subscription, String cause) {
         meters.notSubscribed(connection.client().id(), subscription.filter, cause);
+        if (subscription.isDelivering()) {
+            withdraw(subscription);
+            return;
+        }
         remove(subscription);
         removeRoute(subscription);
         decideAll(subscription, UNSPECIFIED_ERROR);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import java.util.function.Supplier;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -117,17 +118,27 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
+        return startPoint(
+                filter, () -> routeAdded(filter).thenCompose(done -> cluster.commitLogs().refreshMarks()));
+    }
+
+    @Override
+    public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
+        return startPoint(filter, cluster.commitLogs()::refreshMarks);
+    }
+
+    @Override
+    public CompletionStage<Void> routeAdded(TopicFilter filter) {
+        return readBackendTopics.apply(filter);
+    }
+
+    private CompletionStage<StartPoint> startPoint(TopicFilter filter, Supplier<CompletionStage<StartPoint>> askEnds) {
         if (!canDeliver()) {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "no broker delivers to devices: " + cluster.findings()));
         }
-        return starting.startPoint(
-                queueOf(filter),
-                recentPoint(),
-                () -> lastSendTo(queueOf(filter)),
-                () -> readBackendTopics
-                        .apply(filter)
-                        .thenCompose(done -> cluster.commitLogs().refreshMarks()));
+        QueueName queue = queueOf(filter);
+        return starting.startPoint(queue, recentPoint(), () -> lastSendTo(queue), askEnds);
     }
 
     private @Nullable CompletionStage<?> lastSendTo(QueueName name) {

@@ -336,6 +336,7 @@ final class MetaClient implements AutoCloseable {
 
         private static final Set<Class<? extends Command>> RETRIED_BY_CALLER = Set.of(
                 Command.WriteSession.class,
+                Command.Subscribe.class,
                 Command.Retain.class,
                 Command.SaveOfDuty.class,
                 Command.SaveBookmarksIf.class,

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -39,13 +40,9 @@ final class MetaRouteTable implements RouteTable {
 
     /** A filter with subscribers on this node, or in its grace time. Guarded by {@code routes}. */
     private static final class Route {
-        final CompletionStage<Void> added;
-        int count = 1;
+        final CompletableFuture<Void> added = new CompletableFuture<>();
+        int count;
         int graceNumber;
-
-        Route(CompletionStage<Void> added) {
-            this.added = added;
-        }
     }
 
     MetaRouteTable(MetaOperations meta, RouteReplica replica, String node, long graceMillis, Scheduler scheduler) {
@@ -59,7 +56,6 @@ final class MetaRouteTable implements RouteTable {
     @Override
     public CompletionStage<Void> add(TopicFilter filter) {
         Route begun;
-        CompletableFuture<Void> added = new CompletableFuture<>();
         CompletionStage<Void> sent;
         synchronized (routes) {
             Route known = routes.get(filter);
@@ -67,23 +63,73 @@ final class MetaRouteTable implements RouteTable {
                 known.count++;
                 return known.added;
             }
-            begun = new Route(added);
+            begun = new Route();
+            begun.count = 1;
             routes.put(filter, begun);
             sent = sender.add(filter);
         }
+        completeWith(sent, filter, begun);
+        return begun.added;
+    }
+
+    private void completeWith(CompletionStage<Void> sent, TopicFilter filter, Route begun) {
         CompletionStage<Void> unused = sent.whenComplete((done, fault) -> {
             if (fault == null) {
-                added.complete(null);
+                begun.added.complete(null);
             } else {
                 synchronized (routes) { // ends the counts of all subscribers that waited for the filter
                     if (routes.remove(filter, begun)) {
                         sendRemove(filter);
                     }
                 }
-                added.completeExceptionally(fault);
+                begun.added.completeExceptionally(fault);
             }
         });
-        return added;
+    }
+
+    /**
+     * Lets the command of a caller add those filters that this node lacks. They have no subscriber then, so they stay for
+     * the grace time, in which {@link #add} needs no command.
+     *
+     * @param command sends the filters, which may be none; completes when every node uses their routes
+     */
+    <T> CompletionStage<T> addWith(List<TopicFilter> filters, Function<List<TopicFilter>, CompletionStage<T>> command) {
+        Map<TopicFilter, Route> begun = new LinkedHashMap<>();
+        CompletionStage<T> sent;
+        synchronized (routes) {
+            int characters = 0;
+            for (TopicFilter filter : filters) {
+                if (graceMillis > 0 && characters < RouteSender.CHARACTERS && !routes.containsKey(filter)) {
+                    begun.put(filter, new Route());
+                    characters += filter.value().length();
+                }
+            }
+            sent = command.apply(List.copyOf(begun.keySet()));
+            routes.putAll(begun);
+        }
+        return begun.isEmpty() ? sent : sent.whenComplete((done, fault) -> answered(begun, fault == null));
+    }
+
+    /** The failure may concern only the caller. Then other subscribers that wait for the filters must not fail. */
+    private void answered(Map<TopicFilter, Route> begun, boolean areAdded) {
+        begun.forEach((filter, route) -> {
+            if (areAdded) {
+                route.added.complete(null);
+                return;
+            }
+            CompletionStage<Void> sent;
+            synchronized (routes) {
+                if (route.count == 0) {
+                    endGrace(filter, route, 0);
+                    return;
+                }
+                sent = sender.add(filter);
+            }
+            completeWith(sent, filter, route);
+        });
+        if (areAdded) {
+            scheduler.after(graceMillis, () -> begun.forEach((filter, route) -> endGrace(filter, route, 0)));
+        }
     }
 
     /** An unknown filter only causes a warning, because the caller must be able to close its session. */
@@ -165,6 +211,11 @@ final class MetaRouteTable implements RouteTable {
     @Override
     public void match(TopicName topic, Consumer<TopicFilter> found) {
         replica.match(topic, found);
+    }
+
+    @Override
+    public boolean mayHave(TopicFilter filter) {
+        return replica.has(filter);
     }
 
     @Override

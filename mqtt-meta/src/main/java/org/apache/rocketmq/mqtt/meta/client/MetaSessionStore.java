@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,16 +36,20 @@ final class MetaSessionStore implements SessionStore {
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
     private final MetaOperations meta;
+    private final Nodes nodes;
     private final String node;
     private final NodeLease lease;
+    private final MetaRouteTable routes;
     private final Consumer<DueWill> orphans;
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
     /** @param orphans receives wills that are due to this node after a claim that failed for its caller */
-    MetaSessionStore(MetaOperations meta, String node, NodeLease lease, Consumer<DueWill> orphans) {
+    MetaSessionStore(MetaOperations meta, Nodes nodes, NodeLease lease, MetaRouteTable routes, Consumer<DueWill> orphans) {
         this.lease = lease;
         this.meta = meta;
-        this.node = node;
+        this.nodes = nodes;
+        this.node = nodes.self();
+        this.routes = routes;
         this.orphans = orphans;
     }
 
@@ -98,15 +105,32 @@ final class MetaSessionStore implements SessionStore {
 
     @Override
     public CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
-        CompletionStage<Outcome> done = meta.done(new Command.WriteSession(claim, List.copyOf(changes)));
-        CompletionStage<Void> known = changes.stream().anyMatch(SessionChange.Subscribed.class::isInstance)
-                ? meta.knownToAll(done)
-                : done.thenApply(outcome -> null);
-        return known.thenCombine(
-                done,
-                (nothing, outcome) -> outcome.result() instanceof Result.NotTaken not
-                        ? Set.copyOf(not.packetIds())
-                        : Set.<Integer>of());
+        List<SessionChange> all = List.copyOf(changes);
+        if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
+            return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
+        }
+        return routes.addWith(routesOf(all), filters -> {
+            CompletionStage<Outcome> done = meta.done(
+                    filters.isEmpty() ? new Command.WriteSession(claim, all) : new Command.Subscribe(claim, all, filters));
+            return meta.knownToAll(done).thenCombine(done, (nothing, outcome) -> notTaken(outcome));
+        });
+    }
+
+    /** The filters for which this node will need a route. That of a shared subscription belongs to its group. */
+    private List<TopicFilter> routesOf(List<SessionChange> changes) {
+        List<TopicFilter> filters = new ArrayList<>(1);
+        if (nodes.allSupport(Feature.ROUTES_WITH_SESSION)) {
+            for (SessionChange change : changes) {
+                if (change instanceof SessionChange.Subscribed subscribed && !subscribed.filter().isShared()) {
+                    filters.add(subscribed.filter());
+                }
+            }
+        }
+        return filters;
+    }
+
+    private static Set<Integer> notTaken(Outcome outcome) {
+        return outcome.result() instanceof Result.NotTaken not ? Set.copyOf(not.packetIds()) : Set.of();
     }
 
     @Override

@@ -76,12 +76,12 @@ public final class Metadata implements AutoCloseable {
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler);
         this.meta = new MetaOperations(client, routePoller, new RouteBarrier(transport, meters, scheduler));
         this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
-        this.sessions = new MetaSessionStore(meta, node, lease, wills::report);
+        this.routes =
+                new MetaRouteTable(meta, replica, node, timing.routeGrace().toMillis(), scheduler);
+        this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report);
         this.retained = new MetaRetainedStore(meta, node, lease);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis());
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
-        this.routes =
-                new MetaRouteTable(meta, replica, node, timing.routeGrace().toMillis(), scheduler);
     }
 
     /** Like {@link #remote}, but with a single member in this process, which opens no port. */

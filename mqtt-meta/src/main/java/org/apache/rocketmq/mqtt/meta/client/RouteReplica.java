@@ -55,6 +55,10 @@ final class RouteReplica {
         index.match(topic, found);
     }
 
+    boolean has(TopicFilter filter) {
+        return filters.has(filter.value());
+    }
+
     boolean hasPeer(ClientId client) {
         return clients.has(client.value());
     }

@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.meta.command.Command;
 final class RouteSender {
 
     /** A command with this many characters is full. One filter alone can have up to 64 KiB. */
-    private static final int CHARACTERS = 30_000;
+    static final int CHARACTERS = 30_000;
 
     /** An older command may expire soon, and later changes with it. */
     private static final long OPEN_NANOS = 1_000_000_000L;

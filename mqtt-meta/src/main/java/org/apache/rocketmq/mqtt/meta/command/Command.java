@@ -46,6 +46,12 @@ public sealed interface Command {
      */
     record WriteSession(Claim claim, List<SessionChange> changes) implements Command {}
 
+    /**
+     * A {@link WriteSession} with new subscriptions. Unless it is refused, it also has the effect of {@link AddRoutes}
+     * for the node of the claim.
+     */
+    record Subscribe(Claim claim, List<SessionChange> changes, List<TopicFilter> routes) implements Command {}
+
     /** Has no effect unless the claim is the client's current one. */
     record ReleaseSession(Claim claim, List<SessionChange> last) implements Command {}
 

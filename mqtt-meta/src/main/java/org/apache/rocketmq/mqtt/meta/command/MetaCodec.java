@@ -142,6 +142,7 @@ public final class MetaCodec {
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_5)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_AHEAD)
+            .add(21, Command.Subscribe.class, CLAIM, CHANGES_AHEAD, FILTER.list())
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));

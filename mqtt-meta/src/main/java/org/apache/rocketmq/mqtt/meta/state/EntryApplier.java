@@ -59,7 +59,9 @@ final class EntryApplier {
             Result refusal = nodes.refusal(claim.node(), sender);
             return refusal == null ? sessions.claim(claim, nodes.supports(claim.node(), Feature.SENT_AHEAD)) : refusal;
         } else if (command instanceof Command.WriteSession write) {
-            return sessions.write(write.claim(), write.changes());
+            return sessions.write(write.claim(), write.changes(), List.of());
+        } else if (command instanceof Command.Subscribe subscribe) {
+            return sessions.write(subscribe.claim(), subscribe.changes(), subscribe.routes());
         } else if (command instanceof Command.ReleaseSession release) {
             return sessions.release(release.claim(), release.last());
         } else if (command instanceof Command.EndSession end) {

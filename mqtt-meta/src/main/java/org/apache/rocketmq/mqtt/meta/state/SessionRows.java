@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -107,7 +108,8 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         return due;
     }
 
-    Result write(Claim claim, List<SessionChange> changes) {
+    /** @param filters get a route to the node of the claim */
+    Result write(Claim claim, List<SessionChange> changes, List<TopicFilter> filters) {
         ClaimRow row = live(claim);
         if (row == null) {
             return new Result.Refused(claim + " is fenced (expected: the client's latest claim, not released)");
@@ -115,6 +117,8 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         if (row.clean()) {
             return new Result.Refused(claim + " is clean (expected: a claim that stores)");
         }
+        String node = Objects.requireNonNull(row.node());
+        filters.forEach(filter -> routes.set(new RouteRow(Kind.FILTER, filter.value(), node, true)));
         List<Integer> notTaken = new ArrayList<>(0);
         change(claim.client(), takeFromGroups(claim.client(), changes, notTaken));
         return notTaken.isEmpty() ? Result.DONE : new Result.NotTaken(notTaken);

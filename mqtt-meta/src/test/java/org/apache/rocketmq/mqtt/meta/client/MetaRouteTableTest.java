@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -42,6 +43,7 @@ final class MetaRouteTableTest {
     private final RouteReplica replica = new RouteReplica("n");
     private final MetaOperations meta = operations();
     private final MetaRouteTable routes = new MetaRouteTable(meta, replica, "n", 0, scheduler);
+    private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, "n", 5_000, scheduler);
 
     private MetaOperations operations() {
         NodeLease lease = new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {});
@@ -121,6 +123,46 @@ final class MetaRouteTableTest {
         log.answer(2);
         log.awaitEntries(4);
         assertThat(log.entries.get(3).commands()).contains(added(1));
+    }
+
+    @Test
+    void aFilterOfAnotherCommandNeedsNoneAndEndsWithoutSubscribers() {
+        CompletableFuture<Void> command = new CompletableFuture<>();
+        CompletionStage<Void> unused = withGrace.addWith(List.of(filter(0), filter(1)), filters -> command);
+        CompletableFuture<Void> added = withGrace.add(filter(1)).toCompletableFuture();
+        assertThat(added).isNotDone();
+
+        command.complete(null);
+        assertThat(added).isCompleted();
+        tasks.forEach(Runnable::run);
+
+        log.awaitEntries(1);
+        assertThat(log.entries.get(0).commands()).containsExactly(removed(0));
+    }
+
+    @Test
+    void anotherCommandGetsOnlyTheMissingFilters() {
+        CompletionStage<Void> unused = withGrace.add(filter(0));
+
+        assertThat(withGrace.addWith(List.of(filter(0), filter(1), filter(1)), CompletableFuture::completedFuture))
+                .isCompletedWithValue(List.of(filter(1)));
+    }
+
+    @Test
+    void theFailureOfAnotherCommandDoesNotConcernOtherSubscribers() {
+        CompletionStage<Void> unused = withGrace.add(filter(9));
+        log.awaitEntries(1);
+        CompletableFuture<Void> command = new CompletableFuture<>();
+        unused = withGrace.addWith(List.of(filter(0), filter(1)), filters -> command);
+        CompletionStage<Void> added = withGrace.add(filter(1));
+
+        command.completeExceptionally(new GatewayException(Category.REFUSED, "fenced"));
+        log.answer(0);
+        log.awaitEntries(2);
+        log.answer(1);
+
+        done(added);
+        assertThat(log.entries.get(1).commands()).containsExactly(removed(0), added(1));
     }
 
     private static Command added(int... filters) {

@@ -68,6 +68,14 @@ final class CommandFormatTest {
     }
 
     @Test
+    void readsAndWritesASubscriptionWithItsRoutes() {
+        Claim claim = new Claim(new ClientId("c"), 9);
+        assertBytes(
+                new Command.Subscribe(claim, List.of(new SessionChange.Released(8)), List.of(new TopicFilter("f"))),
+                "1501" + "01630000000000000009" + "010508" + "010166");
+    }
+
+    @Test
     void readsAndWritesTheFormatsOfMqtt5() {
         Claim claim = new Claim(new ClientId("c"), 9);
         PublishProperties properties = new PublishProperties(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -50,6 +51,24 @@ final class SessionsTest extends StateTestBase {
                         .state()
                         .received())
                 .isEmpty();
+    }
+
+    @Test
+    void subscribeAddsRoutesToTheNodeOfItsClaimUnlessThatIsFenced() {
+        Claim fenced = writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).claim();
+        Claim claim = writer.claim("n2", "c", false, ClaimRequest.LONGEST, null).claim();
+        List<SessionChange> changes = List.of(new SessionChange.Received(1, "key"));
+
+        assertThat(writer.apply("n1", new Command.Subscribe(fenced, changes, List.of(new TopicFilter("old")))))
+                .isInstanceOf(Result.Refused.class);
+        writer.done("n2", new Command.Subscribe(claim, changes, List.of(new TopicFilter("new"))));
+
+        Query all = new Query.RouteChanges("n1", 1, -1, 100, null, Query.RouteChanges.NO_CLUSTER_STATE);
+        assertThat(((Answer.RouteDelta) state.query(all)).rows())
+                .filteredOn(row -> row.kind() == RouteRow.Kind.FILTER)
+                .containsExactly(new RouteRow(RouteRow.Kind.FILTER, "new", "n2", true));
+        assertThat(writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).state().received())
+                .containsKey(1);
     }
 
     @Test

@@ -23,5 +23,7 @@ public enum Feature {
      * The metadata ends the clients of a dead gateway in several log entries, lets its next run join after that, and
      * tells which wills were never tried.
      */
-    STEPWISE_ENDS
+    STEPWISE_ENDS,
+    /** One command stores the new subscriptions of a session and adds the routes of its gateway. */
+    ROUTES_WITH_SESSION
 }
