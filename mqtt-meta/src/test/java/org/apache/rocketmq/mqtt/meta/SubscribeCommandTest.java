@@ -55,10 +55,11 @@ final class SubscribeCommandTest {
             assertThat(Stream.of("Subscribe", "WriteSession", "AddRoutes")
                             .map(kind -> meters.count("mqtt_meta_commands", "kind", kind)))
                     .containsExactly(subscribes, writes, routeAdds);
-            done(metadata.sessions()
-                    .write(claim, List.of(new SessionChange.Unsubscribed(FILTER, new QueueName("q")))));
+            done(metadata.sessions().write(claim, List.of(new SessionChange.Unsubscribed(FILTER, new QueueName("q")))));
             done(metadata.sessions().claim(new ClientId("other"), true, null)); // waits for the routes
-            assertThat(metadata.routes().mayHave(FILTER)).as("route of the node").isTrue();
+            assertThat(metadata.routes().mayHave(FILTER))
+                    .as("route of the node")
+                    .isTrue();
         }
     }
 

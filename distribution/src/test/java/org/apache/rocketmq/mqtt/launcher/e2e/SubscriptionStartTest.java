@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.UUID;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.apache.rocketmq.mqtt.embedded.SdkClients;
 
 /** The first message of a subscription to a filter that had no route. */
 @Tag(RocketMqUnderTest.ANY)
@@ -38,7 +38,8 @@ final class SubscriptionStartTest {
                 assertThat(device.subscribe(first + "/" + i, 1)).isEqualTo("SUBACK 1");
                 service.send(inQueue(first, i, "after"));
 
-                assertThat(device.receiveUntil(text -> true)).containsExactly("PUBLISH qos=1 " + first + "/" + i + " after");
+                assertThat(device.receiveUntil(text -> true))
+                        .containsExactly("PUBLISH qos=1 " + first + "/" + i + " after");
             }
         } finally {
             SdkClients.inBackground(service::shutdown);

@@ -139,7 +139,8 @@ public abstract class MessageStoreContract extends StoreContract {
         publish(root + "/a", "earlier");
         subject.routes().remove(filter);
 
-        QueueFollower reader = watch(subject.queues().queueOf(filter), join(subject.queues().startPointBeforeRoute(filter)));
+        QueueFollower reader =
+                watch(subject.queues().queueOf(filter), join(subject.queues().startPointBeforeRoute(filter)));
         join(subject.routes().add(filter));
         join(subject.queues().routeAdded(filter));
         publish(root + "/a", "later");

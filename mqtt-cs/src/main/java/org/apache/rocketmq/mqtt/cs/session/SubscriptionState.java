@@ -31,8 +31,11 @@ final class SubscriptionState {
     /** Whether the route of this node exists. */
     boolean routed;
 
-    /** Whether the subscription gets its start point and is stored before the route of this node is added. */
-    boolean isStoredFirst;
+    /** Whether the subscription asks for its start point before the route of this node is added. */
+    boolean startsBeforeRoute;
+
+    /** What the present step waits for, for the log. */
+    String step = "its group is not ready";
 
     /** Why the last attempt of the present step has failed; null if none has. */
     @Nullable
@@ -118,17 +121,7 @@ final class SubscriptionState {
 
     /** What an unfinished subscription waits for, for the log. */
     String obstacle() {
-        return failure == null ? missingStep() : missingStep() + ": " + failure;
-    }
-
-    private String missingStep() {
-        if (isDelivering() && !(isStoredFirst && isStored())) {
-            return "the metadata has not stored it";
-        } else if (filter.isShared()) {
-            return "its group is not ready";
-        }
-        boolean awaitsRoute = !routed && (!isStoredFirst || isDelivering());
-        return awaitsRoute ? "the metadata has not added its route" : "RocketMQ has not told its start point";
+        return failure == null ? step : step + ": " + failure;
     }
 
     boolean isDelivering() {

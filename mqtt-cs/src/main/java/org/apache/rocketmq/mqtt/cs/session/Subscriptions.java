@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.common.internal.Stages;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.QUOTA_EXCEEDED;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.SUCCESS;
 import static org.apache.rocketmq.mqtt.cs.codec.ReasonCode.UNSPECIFIED_ERROR;
@@ -19,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -30,6 +29,7 @@ import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>store the subscription, if the session is persistent.
  * </ol>
  *
- * <p>A persistent session adds the route last if the filter has none anywhere. The store adds it with the subscription
- * then, so the metadata gets one command.
+ * <p>If the filter has no route anywhere, the start point need not wait for one. A clean session asks for both at once. A
+ * persistent session adds the route last: the store has added it with the subscription, in the same command.
  *
  * <p>Most device libraries ignore an error in the SUBACK, so a step that fails is repeated. Owns the subscriptions and
  * their routes, until {@link #close}. Event loop only.
@@ -62,6 +62,8 @@ final class Subscriptions {
 
     private static final Duration STEP_RETRY = Duration.ofMillis(500);
     private static final Duration ROUTE_RETRY = Duration.ofSeconds(1);
+    private static final String NO_ROUTE = "the metadata has not added its route";
+    private static final String NO_START_POINT = "RocketMQ has not told its start point";
 
     private final ClientConnection connection;
     private final EventLoopServices loop;
@@ -180,7 +182,8 @@ final class Subscriptions {
      * @param changed gets the request if its subscription exists and only its QoS and options must be stored
      * @param unrouted gets a new subscription that is stored before its route is added
      */
-    private void subscribe(Request request, Map<SubscriptionState, List<Request>> changed, List<SubscriptionState> unrouted) {
+    private void subscribe(
+            Request request, Map<SubscriptionState, List<Request>> changed, List<SubscriptionState> unrouted) {
         Subscription wanted = request.wanted;
         SubscriptionState existing = subscriptions.get(wanted.filter());
         int refusal = checks.check(connection.client(), wanted, request.packet.order);
@@ -203,8 +206,8 @@ final class Subscriptions {
             subscription.waiting.add(request);
             subscription.addRequest(request);
             request.isNew = true;
-            if (canBeStoredFirst(wanted.filter())) {
-                subscription.isStoredFirst = true;
+            if (writer.isStored() && canStartBeforeRoute(wanted.filter())) {
+                subscription.startsBeforeRoute = true;
                 unrouted.add(subscription);
             } else {
                 addRoute(subscription, request.packet.order);
@@ -215,8 +218,8 @@ final class Subscriptions {
     }
 
     /** The queue of a filter with a route gets messages meanwhile, which other nodes would not announce to this one. */
-    private boolean canBeStoredFirst(TopicFilter filter) {
-        return writer.isStored() && !filter.isShared() && !routes.mayHave(filter) && queues.canDeliver();
+    private boolean canStartBeforeRoute(TopicFilter filter) {
+        return !filter.isShared() && !routes.mayHave(filter) && queues.canDeliver();
     }
 
     private SubscriptionState add(Subscription requested) {
@@ -236,11 +239,14 @@ final class Subscriptions {
             join(subscription, order, fault -> failed(subscription, fault, () -> addRoute(subscription, order)));
             return;
         }
+        subscription.startsBeforeRoute = canStartBeforeRoute(subscription.filter);
+        CompletionStage<StartPoint> asked = subscription.startsBeforeRoute ? askStartPoint(subscription) : null;
+        subscription.step = NO_ROUTE;
         connection.call(
                 () -> routes.add(subscription.filter),
                 added -> {
                     if (routeAdded(subscription)) {
-                        findStartPoint(subscription);
+                        awaitStartPoint(subscription, asked == null ? askStartPoint(subscription) : asked);
                     } else {
                         decideAll(subscription, SUCCESS);
                     }
@@ -292,7 +298,8 @@ final class Subscriptions {
 
     /** Continues when all are known, so that the filters of a packet share a write. */
     private void findStartPointsBeforeRoutes(List<SubscriptionState> unrouted) {
-        List<CompletionStage<StartPoint>> points = unrouted.stream().map(this::askStartPoint).toList();
+        List<CompletionStage<StartPoint>> points =
+                unrouted.stream().map(this::askStartPoint).toList();
         Runnable next = () -> {
             for (int i = 0; i < points.size(); i++) {
                 awaitStartPoint(unrouted.get(i), points.get(i));
@@ -301,21 +308,19 @@ final class Subscriptions {
         connection.call(() -> Stages.all(points), all -> next.run(), fault -> next.run());
     }
 
-    private void findStartPoint(SubscriptionState subscription) {
-        awaitStartPoint(subscription, askStartPoint(subscription));
-    }
-
     private CompletionStage<StartPoint> askStartPoint(SubscriptionState subscription) {
         TopicFilter filter = subscription.filter;
-        return PortCall.invoke(
-                () -> subscription.isStoredFirst ? queues.startPointBeforeRoute(filter) : queues.startPoint(filter));
+        subscription.step = NO_START_POINT;
+        return PortCall.invoke(() ->
+                subscription.startsBeforeRoute ? queues.startPointBeforeRoute(filter) : queues.startPoint(filter));
     }
 
     private void awaitStartPoint(SubscriptionState subscription, CompletionStage<StartPoint> point) {
+        subscription.step = NO_START_POINT;
         connection.call(
                 () -> point,
                 from -> deliver(subscription, from),
-                fault -> failed(subscription, fault, () -> findStartPoint(subscription)));
+                fault -> failed(subscription, fault, () -> awaitStartPoint(subscription, askStartPoint(subscription))));
     }
 
     private void deliver(SubscriptionState subscription, StartPoint from) {
@@ -335,15 +340,17 @@ final class Subscriptions {
         store(subscription, from, () -> finish(subscription));
     }
 
-    /** Grants a stored subscription, after the steps that {@link #canBeStoredFirst} has put off. */
+    /** Grants a subscription, after the steps that a start point before the route has left. */
     private void finish(SubscriptionState subscription) {
         Consumer<Throwable> onFailure = fault -> failed(subscription, fault, () -> finish(subscription));
-        if (!subscription.isStoredFirst || subscription.ended || connection.hasEnded()) {
+        if (!subscription.startsBeforeRoute || subscription.ended || connection.hasEnded()) {
             decideAll(subscription, SUCCESS);
         } else if (subscription.routed) {
+            subscription.step = NO_START_POINT;
             connection.call(
                     () -> queues.routeAdded(subscription.filter), done -> decideAll(subscription, SUCCESS), onFailure);
         } else {
+            subscription.step = NO_ROUTE;
             connection.call(
                     () -> routes.add(subscription.filter),
                     added -> {
@@ -361,6 +368,7 @@ final class Subscriptions {
             return;
         }
         Subscription written = subscription.wanted;
+        subscription.step = "the metadata has not stored it";
         writer.add(subscription.change(queues.queueOf(subscription.filter), from));
         CompletionStage<Void> unused = writer.flushSoon().whenComplete((done, fault) -> {
             subscription.written(written, fault == null);

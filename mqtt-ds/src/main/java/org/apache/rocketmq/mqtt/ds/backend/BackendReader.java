@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +53,18 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private final BackendContext context;
     private final ParentTopics parents;
-    private final Map<String, Integer> filters = new HashMap<>(); // per topic; owned by the thread that reports routes
+    /** By topic. Changed by the thread that reports routes. */
+    private final Map<String, Demand> demands = new ConcurrentHashMap<>();
+
     private List<RepeatingTask> tasks = List.of();
     private List<TopicShard> shards = List.of();
+
+    /** Lasts from the first filter for a topic until the last one is removed. */
+    private static final class Demand {
+        int filters;
+        /** Whether the nodes have agreed on a start point, so that further subscriptions need not wait. */
+        volatile boolean hasStart;
+    }
 
     public BackendReader(
             Set<String> directTopics,
@@ -130,22 +141,31 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     /** Completes when messages of backend services that match a subscribed filter are read from now on. */
     public CompletionStage<Void> startReading(TopicFilter filter) {
+        Set<String> topics = topicsOf(filter);
+        List<Demand> present =
+                topics.stream().map(demands::get).filter(Objects::nonNull).toList();
+        if (present.size() == topics.size() && present.stream().allMatch(demand -> demand.hasStart)) {
+            return CompletableFuture.completedStage(null);
+        }
         return Stages.start(
-                () -> Stages.all(topicsOf(filter).stream()
-                        .filter(context.subscribed()::has)
-                        .map(context.subscribed()::start)
-                        .toList()),
-                context.owner());
+                        () -> Stages.all(topics.stream()
+                                .filter(context.subscribed()::has)
+                                .map(context.subscribed()::start)
+                                .toList()),
+                        context.owner())
+                .thenRun(() -> present.forEach(demand -> demand.hasStart = true));
     }
 
     @Override
     public void added(TopicFilter filter) {
         for (String topic : topicsOf(filter)) {
-            if (filters.merge(topic, 1, Integer::sum) == 1) {
+            Demand demand = demands.getOrDefault(topic, new Demand());
+            if (++demand.filters == 1) {
                 context.owner().execute(() -> {
                     context.subscribed().add(topic);
                     forEachReaderOf(topic, reader -> reader.subscribed(topic));
                 });
+                demands.put(topic, demand); // last, so that the task of a caller who sees it follows the one above
             }
         }
     }
@@ -153,7 +173,9 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     @Override
     public void removed(TopicFilter filter) {
         for (String topic : topicsOf(filter)) {
-            if (filters.computeIfPresent(topic, (name, count) -> count == 1 ? null : count - 1) == null) {
+            Demand demand = demands.get(topic);
+            if (demand != null && --demand.filters == 0) {
+                demands.remove(topic);
                 context.owner().execute(() -> {
                     context.subscribed().remove(topic);
                     forEachReaderOf(topic, reader -> reader.unsubscribed(topic));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import java.util.function.Supplier;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -50,6 +50,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
     private final EarlyArrivals earlyArrivals = new EarlyArrivals();
     private final StartingSubscriptions starting;
+    private final StartPointRequests startRequests;
 
     /** A broker with RocksDB keeps each queue in its heap that it was asked for. A fleet must not cause that. */
     private final Allowance endRequests = new Allowance(END_REQUESTS_PER_MINUTE, System.nanoTime());
@@ -67,6 +68,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             Meters meters) {
         this.cluster = cluster;
         this.starting = new StartingSubscriptions(scheduler::after);
+        this.startRequests =
+                new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, System::nanoTime);
         this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
         this.buckets = buckets;
@@ -118,13 +121,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public CompletionStage<StartPoint> startPoint(TopicFilter filter) {
-        return startPoint(
-                filter, () -> routeAdded(filter).thenCompose(done -> cluster.commitLogs().refreshMarks()));
+        return startPoint(filter, () -> routeAdded(filter).thenCompose(done -> startRequests.ask()));
     }
 
     @Override
     public CompletionStage<StartPoint> startPointBeforeRoute(TopicFilter filter) {
-        return startPoint(filter, cluster.commitLogs()::refreshMarks);
+        return startPoint(filter, startRequests::ask);
     }
 
     @Override

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.port.Nodes;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,9 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
@@ -44,7 +44,8 @@ final class MetaSessionStore implements SessionStore {
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
 
     /** @param orphans receives wills that are due to this node after a claim that failed for its caller */
-    MetaSessionStore(MetaOperations meta, Nodes nodes, NodeLease lease, MetaRouteTable routes, Consumer<DueWill> orphans) {
+    MetaSessionStore(
+            MetaOperations meta, Nodes nodes, NodeLease lease, MetaRouteTable routes, Consumer<DueWill> orphans) {
         this.lease = lease;
         this.meta = meta;
         this.nodes = nodes;
@@ -111,7 +112,9 @@ final class MetaSessionStore implements SessionStore {
         }
         return routes.addWith(routesOf(all), filters -> {
             CompletionStage<Outcome> done = meta.done(
-                    filters.isEmpty() ? new Command.WriteSession(claim, all) : new Command.Subscribe(claim, all, filters));
+                    filters.isEmpty()
+                            ? new Command.WriteSession(claim, all)
+                            : new Command.Subscribe(claim, all, filters));
             return meta.knownToAll(done).thenCombine(done, (nothing, outcome) -> notTaken(outcome));
         });
     }
@@ -121,7 +124,8 @@ final class MetaSessionStore implements SessionStore {
         List<TopicFilter> filters = new ArrayList<>(1);
         if (nodes.allSupport(Feature.ROUTES_WITH_SESSION)) {
             for (SessionChange change : changes) {
-                if (change instanceof SessionChange.Subscribed subscribed && !subscribed.filter().isShared()) {
+                if (change instanceof SessionChange.Subscribed subscribed
+                        && !subscribed.filter().isShared()) {
                     filters.add(subscribed.filter());
                 }
             }

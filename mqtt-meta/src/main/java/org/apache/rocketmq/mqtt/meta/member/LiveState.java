@@ -141,6 +141,12 @@ final class LiveState {
         return open == null ? OptionalLong.empty() : OptionalLong.of(open.clockMillis());
     }
 
+    /** False while a snapshot replaces the state. */
+    boolean hasNoRetained() {
+        MetaState open = state;
+        return open != null && !open.hasRetained();
+    }
+
     /** @throws GatewayException of category RETRY if the state is closed */
     Answer ask(Query query) {
         MetaState open = state;

@@ -338,8 +338,11 @@ final class MetaStateMachine extends BaseStateMachine {
 
     /** Like {@link #answer}, on another thread, because a query may read much data. */
     CompletableFuture<Answer> answerAsync(Query query) {
+        // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
+        boolean isTrivial =
+                query instanceof Query.FindRetained find && !find.filter().hasWildcard() && live.hasNoRetained();
         try {
-            return CompletableFuture.supplyAsync(() -> answer(query), readers);
+            return CompletableFuture.supplyAsync(() -> answer(query), isTrivial ? Runnable::run : readers);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(
                     new GatewayException(Category.RETRY, WAITING_QUERIES + " queries are waiting, or closed", e));

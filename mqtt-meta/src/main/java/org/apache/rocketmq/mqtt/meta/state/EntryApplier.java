@@ -30,9 +30,9 @@ final class EntryApplier {
     private final NodeRows nodes;
     private final RetainedRows retained;
 
-    EntryApplier(StateTransaction transaction, int keptChanges) {
+    EntryApplier(StateTransaction transaction, RecentChanges changes) {
         this.transaction = transaction;
-        routes = new RouteRows(transaction, keptChanges);
+        routes = new RouteRows(transaction, changes);
         wills = new DueWillRows(transaction);
         sessions = new SessionRows(transaction, routes, wills);
         senders = new SenderRows(transaction);

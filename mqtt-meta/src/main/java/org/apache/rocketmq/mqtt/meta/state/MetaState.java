@@ -32,7 +32,7 @@ public final class MetaState implements AutoCloseable {
     private static final int KEPT_CHANGES = 200_000;
 
     private final TableStore store;
-    private final int keptChanges;
+    private final RecentChanges changes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** Callers share the read lock while they use the store; close() takes the write lock. */
@@ -45,7 +45,7 @@ public final class MetaState implements AutoCloseable {
     /** @param keptChanges number of kept route changes */
     MetaState(Path directory, int keptChanges) {
         this.store = new TableStore(directory);
-        this.keptChanges = keptChanges;
+        this.changes = new RecentChanges(keptChanges);
         try {
             head = StateTransaction.head(store);
         } catch (RuntimeException e) {
@@ -66,7 +66,7 @@ public final class MetaState implements AutoCloseable {
                 return new Reply(head.revision, List.of());
             }
             try (StateTransaction transaction = new StateTransaction(store, head, term, index, entry.nowMillis())) {
-                Reply reply = new EntryApplier(transaction, keptChanges).apply(entry);
+                Reply reply = new EntryApplier(transaction, changes).apply(entry);
                 if (transaction.head.format > head.format) {
                     formatListener.accept(transaction.head.format);
                 }
@@ -106,9 +106,13 @@ public final class MetaState implements AutoCloseable {
         return head.clock;
     }
 
+    public boolean hasRetained() {
+        return head.retained > 0;
+    }
+
     /** Answers from at least all entries that were applied before the call. */
     public Answer query(Query query) {
-        return whileOpen(() -> new QueryHandler(store, head).answer(query));
+        return whileOpen(() -> new QueryHandler(store, changes, head).answer(query));
     }
 
     /**

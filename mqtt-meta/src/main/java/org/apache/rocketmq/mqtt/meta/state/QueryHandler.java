@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /** Answers one query from the committed tables. Safe for any thread. */
-record QueryHandler(TableStore store, StateHeader head) {
+record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
 
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
@@ -125,6 +125,10 @@ record QueryHandler(TableStore store, StateHeader head) {
 
     /** The changes after a revision; empty if the first of them is not kept any more. */
     private List<RouteRow> changes(long since, int most) {
+        List<RouteRow> latest = recent.between(since, Math.min(head.revision, since + most));
+        if (!latest.isEmpty() || since == head.revision) {
+            return latest;
+        }
         SortedMap<byte[], RouteRow> found = store.rows(Table.CHANGES, Keys.of(since + 1), Table.NONE, most);
         boolean isComplete = !found.isEmpty() && Keys.number(found.firstKey(), 0) == since + 1;
         return isComplete ? List.copyOf(found.values()) : List.of();

@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 
 /** Changes the routes in a transaction, and records each change. */
-record RouteRows(StateTransaction transaction, int keptChanges) {
+record RouteRows(StateTransaction transaction, RecentChanges changes) {
 
     /** Adds or removes a route, and records this if it changes anything. */
     void set(RouteRow route) {
@@ -60,8 +60,9 @@ record RouteRows(StateTransaction transaction, int keptChanges) {
         transaction.head.routes += row.isPresent() ? 1 : -1;
         long revision = ++transaction.head.revision;
         transaction.put(Table.CHANGES, Keys.of(revision), row);
-        if (revision > keptChanges) {
-            transaction.delete(Table.CHANGES, Keys.of(revision - keptChanges));
+        changes.add(revision, row);
+        if (revision > changes.kept) {
+            transaction.delete(Table.CHANGES, Keys.of(revision - changes.kept));
         }
     }
 }

@@ -53,7 +53,11 @@ public final class Samples {
                 !isMqtt5 || random.nextInt(3) == 0
                         ? claim(random.nextBoolean() ? plainWill() : null, null)
                         : claim(random.nextBoolean() ? will() : null, expirySeconds());
-            case 3, 4, 5 -> new Command.WriteSession(claim(), changes());
+            case 3, 4 -> new Command.WriteSession(claim(), changes());
+            case 5 ->
+                isMqtt5
+                        ? new Command.Subscribe(claim(), changes(), List.of(filter()))
+                        : new Command.WriteSession(claim(), changes());
             case 6 ->
                 random.nextBoolean()
                         ? new Command.ReleaseSession(claim(), changes())

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -29,6 +28,7 @@ import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.Samples;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,8 @@ final class SessionsTest extends StateTestBase {
 
     @Test
     void subscribeAddsRoutesToTheNodeOfItsClaimUnlessThatIsFenced() {
-        Claim fenced = writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).claim();
+        Claim fenced =
+                writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).claim();
         Claim claim = writer.claim("n2", "c", false, ClaimRequest.LONGEST, null).claim();
         List<SessionChange> changes = List.of(new SessionChange.Received(1, "key"));
 
@@ -67,7 +68,9 @@ final class SessionsTest extends StateTestBase {
         assertThat(((Answer.RouteDelta) state.query(all)).rows())
                 .filteredOn(row -> row.kind() == RouteRow.Kind.FILTER)
                 .containsExactly(new RouteRow(RouteRow.Kind.FILTER, "new", "n2", true));
-        assertThat(writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).state().received())
+        assertThat(writer.claim("n1", "c", false, ClaimRequest.LONGEST, null)
+                        .state()
+                        .received())
                 .containsKey(1);
     }
 

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+
+/**
+ * The latest rows of {@link Table#CHANGES}, so that a node which keeps up causes no scan of the table. The thread that
+ * applies entries writes; any thread reads.
+ */
+final class RecentChanges {
+
+    private static final int MOST = 1_024;
+
+    /** Longer keys are read from the table, which limits the memory. */
+    private static final int LONGEST_KEY = 1_024;
+
+    private record Change(long revision, RouteRow row) {}
+
+    private final AtomicReferenceArray<Change> changes;
+
+    /** How many changes the table keeps. */
+    final int kept;
+
+    RecentChanges(int kept) {
+        this.kept = kept;
+        changes = new AtomicReferenceArray<>(Math.min(kept, MOST));
+    }
+
+    void add(long revision, RouteRow row) {
+        if (row.key().length() <= LONGEST_KEY) {
+            changes.set(indexOf(revision), new Change(revision, row));
+        }
+    }
+
+    /** The changes after a revision, up to a committed one; empty if one of them is not here. */
+    List<RouteRow> between(long since, long last) {
+        List<RouteRow> rows = new ArrayList<>();
+        for (long revision = since + 1; revision <= last; revision++) {
+            Change change = changes.get(indexOf(revision));
+            if (change == null || change.revision != revision) {
+                return List.of();
+            }
+            rows.add(change.row);
+        }
+        return rows;
+    }
+
+    private int indexOf(long revision) {
+        return (int) (revision % changes.length());
+    }
+}
