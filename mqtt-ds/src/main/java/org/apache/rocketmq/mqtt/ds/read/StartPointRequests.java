@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartPointRequests {
 
-    static final int AT_ONCE = 8;
-    static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    static final int AT_ONCE = 16;
+    static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Supplier<CompletionStage<StartPoint>> request;
     private final BiConsumer<Long, Runnable> after;

@@ -33,6 +33,7 @@ final class MetaRouteTable implements RouteTable {
     private final RouteReplica replica;
     private final RouteSender sender;
     private final long graceMillis;
+    private final GraceTimer grace;
     private final Scheduler scheduler;
 
     /** Guarded by itself. Changes are sent while holding this lock, so that they have their order. */
@@ -50,6 +51,7 @@ final class MetaRouteTable implements RouteTable {
         this.replica = replica;
         this.sender = new RouteSender(meta, node);
         this.graceMillis = graceMillis;
+        this.grace = new GraceTimer(graceMillis, scheduler, System::nanoTime);
         this.scheduler = scheduler;
     }
 
@@ -128,7 +130,7 @@ final class MetaRouteTable implements RouteTable {
             completeWith(sent, filter, route);
         });
         if (areAdded) {
-            scheduler.after(graceMillis, () -> begun.forEach((filter, route) -> endGrace(filter, route, 0)));
+            grace.add(() -> begun.forEach((filter, route) -> endGrace(filter, route, 0)));
         }
     }
 
@@ -149,7 +151,7 @@ final class MetaRouteTable implements RouteTable {
             if (graceMillis == 0) {
                 endGrace(filter, known, number);
             } else {
-                scheduler.after(graceMillis, () -> endGrace(filter, known, number));
+                grace.add(() -> endGrace(filter, known, number));
             }
         }
     }
