@@ -22,17 +22,30 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 final class StoreDefaults {
 
     /** What each default costs. */
-    private static final Map<String, String> EFFECTS = Map.of(
-            "MessageStore.append(Message, PublishHistory)", "subscribers get no messages from memory",
-            "LightQueues.canDeliver()", "subscriptions are granted even if no broker can deliver",
-            "LightQueues.currentPoint(long)",
-                    "messages of QoS 0 near the start of a connection can count for the wrong side of it",
-            "LightQueues.pointSince(long)", "late answers of brokers do not correct the start of a connection",
-            "SessionStore.claim(ClientId, boolean, Will, Map)", "a new session needs a second write for its positions",
-            "SessionStore.claim(ClaimRequest)", "the store does not learn the session expiry of MQTT 5.0 with a claim",
-            "SessionStore.writeTaken(Claim, List)",
-                    "two members of a shared subscription can get the same message of QoS 2",
-            "SessionStore.storesSentAhead()", "a client can get the last messages of a connection again");
+    private static final Map<String, String> EFFECTS = Map.ofEntries(
+            Map.entry("MessageStore.append(Message, PublishHistory)", "subscribers get no messages from memory"),
+            Map.entry("LightQueues.canDeliver()", "subscriptions are granted even if no broker can deliver"),
+            Map.entry(
+                    "LightQueues.currentPoint(long)",
+                    "messages of QoS 0 near the start of a connection can count for the wrong side of it"),
+            Map.entry(
+                    "LightQueues.pointSince(long)", "late answers of brokers do not correct the start of a connection"),
+            Map.entry(
+                    "LightQueues.startPointBeforeRoute(TopicFilter)",
+                    "startPoint is also called before the filter has a route"),
+            Map.entry("LightQueues.routeAdded(TopicFilter)", "a new filter asks for its start point twice"),
+            Map.entry(
+                    "RouteTable.mayHave(TopicFilter)", "each subscription waits for its route before its other steps"),
+            Map.entry(
+                    "SessionStore.claim(ClientId, boolean, Will, Map)",
+                    "a new session needs a second write for its positions"),
+            Map.entry(
+                    "SessionStore.claim(ClaimRequest)",
+                    "the store does not learn the session expiry of MQTT 5.0 with a claim"),
+            Map.entry(
+                    "SessionStore.writeTaken(Claim, List)",
+                    "two members of a shared subscription can get the same message of QoS 2"),
+            Map.entry("SessionStore.storesSentAhead()", "a client can get the last messages of a connection again"));
 
     /** It only calls another method, which each store has. */
     private static final String SHORT_FORM = "MessageStore.appendOnce(Message, String, boolean)";
