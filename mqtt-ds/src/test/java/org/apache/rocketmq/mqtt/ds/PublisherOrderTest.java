@@ -188,6 +188,29 @@ final class PublisherOrderTest {
     }
 
     @Test
+    void givesEachReturningSubscriberItsPartOfTheBursts() throws Exception {
+        try (Subscriber all = a.subscribe(parent + "/#");
+                Subscriber three = a.subscribe(parent + "/3");
+                Subscriber four = a.subscribe(parent + "/4")) {
+            publishAll(400);
+            awaitPayloads(all, numbers(400));
+            awaitPayloads(three, endingWith("3"));
+            awaitPayloads(four, endingWith("4"));
+        }
+
+        for (String level : List.of("3", "4")) { // at the other gateway, which lacks the bursts in memory
+            TopicFilter filter = new TopicFilter(parent + "/" + level);
+            try (Subscriber resumed = Subscriber.resuming(filter, StartPoint.EARLIEST, b.server)) {
+                awaitPayloads(resumed, endingWith(level));
+            }
+        }
+    }
+
+    private static List<String> endingWith(String digit) {
+        return numbers(400).stream().filter(number -> number.endsWith(digit)).toList();
+    }
+
+    @Test
     void continuesAndReadsAgainInTheMiddleOfABurst() throws Exception {
         TopicFilter filter = new TopicFilter(parent + "/#");
         QueueName queue = b.server.queues().queueOf(filter);

@@ -37,6 +37,7 @@ public final class BrokerCalls {
     private final SendCalls sends;
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
+    final PulledBlocks blocks = new PulledBlocks();
 
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
@@ -151,9 +152,7 @@ public final class BrokerCalls {
     }
 
     private static List<MessageExt> messagesIn(RemotingCommand response, Broker broker) {
-        List<MessageExt> messages = MessageListDecoder.decode(response.getBody());
-        messages.forEach(message -> message.setBrokerName(broker.name()));
-        return messages;
+        return new EncodedMessages(response.getBody(), broker.name());
     }
 
     private static GatewayException pullRefusal(QueueAddress queue, Replica server, RemotingCommand response) {

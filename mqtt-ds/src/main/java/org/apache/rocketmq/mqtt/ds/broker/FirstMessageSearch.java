@@ -123,7 +123,7 @@ final class FirstMessageSearch {
     private CompletionStage<Void> read(String topic, int queueId, long offset, boolean mayBeBefore) {
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, PullFilter.ALL, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
-            List<MessageExt> messages = MessageListDecoder.decode(response.getBody());
+            List<MessageExt> messages = EncodedMessages.in(response.getBody());
             if (!messages.isEmpty() && messages.get(0).getStoreTimestamp() >= sinceMillis) {
                 first = Math.min(first, messages.get(0).getCommitLogOffset());
             } else if (mayBeBefore) {

@@ -99,7 +99,7 @@ public final class KeyIndex {
                 .callMaster(connections.pulls, broker, RequestCode.QUERY_MESSAGE, header)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS ->
-                        MessageListDecoder.decode(response.getBody()).stream()
+                        EncodedMessages.in(response.getBody()).stream()
                                 .filter(found -> topic.equals(found.getTopic()) && key.equals(found.getKeys()))
                                 .toList();
                     case ResponseCode.QUERY_NOT_FOUND -> List.of();
@@ -121,7 +121,7 @@ public final class KeyIndex {
     private static Optional<Long> positionOf(Broker broker, String topic, String key, RemotingCommand response) {
         return switch (response.getCode()) {
             case ResponseCode.SUCCESS ->
-                MessageListDecoder.decode(response.getBody()).stream()
+                EncodedMessages.in(response.getBody()).stream()
                         .filter(found -> topic.equals(found.getTopic()) && key.equals(MessageCodec.uniqueKey(found)))
                         .map(found -> broker.positionOf(found.getCommitLogOffset()))
                         .findFirst();

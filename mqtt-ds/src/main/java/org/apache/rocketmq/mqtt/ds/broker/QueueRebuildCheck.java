@@ -119,7 +119,7 @@ final class QueueRebuildCheck {
                         HOLD_MILLIS + BrokerCalls.HELD_PULL_GRACE_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {
                     case ResponseCode.SUCCESS -> {
-                        List<MessageExt> markers = MessageListDecoder.decode(response.getBody());
+                        List<MessageExt> markers = EncodedMessages.in(response.getBody());
                         run.readFrom = Math.min(run.readFrom + markers.size(), latestOffset + 1);
                         yield markers.stream().anyMatch(marker -> marker.getCommitLogOffset() >= run.firstMarker);
                     }

@@ -3,8 +3,9 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
+import org.apache.rocketmq.mqtt.ds.broker.PulledBlocks.Block;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -15,72 +16,86 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the messages that references name. Neighbours in a consume queue share a pull. No state; any thread. */
+/** Reads the messages that references name. Those in one {@linkplain PulledBlocks block} share a pull. No state; any thread. */
 public record ReferencedMessages(BrokerCalls calls, Broker broker) {
 
-    /** Brokers return at most so many messages at once. */
-    private static final int MAX_PER_PULL = 32;
+    /** Fewer are the backlog of a quiet device, and are not worth a whole block. */
+    private static final int FEWEST_FOR_BLOCKS = 8;
+
+    /** A block of larger messages does not fit one pull. */
+    private static final int MOST_BYTES_IN_BLOCK = 4 << 10;
 
     /** @return the messages by their offset in the commit log, without those that the broker has deleted */
     public CompletionStage<Map<Long, MessageExt>> read(Collection<Reference.Target> targets) {
         Map<Long, MessageExt> found = new ConcurrentHashMap<>();
-        Map<QueueAddress, List<Reference.Target>> byQueue = new HashMap<>();
+        Map<Block, List<Reference.Target>> byBlock = new LinkedHashMap<>();
         List<CompletionStage<Void>> reads = new ArrayList<>();
         for (Reference.Target target : targets) {
             if (target.queueOffset() < 0) {
                 reads.add(readAlone(target, found));
             } else {
-                byQueue.computeIfAbsent(
-                                new QueueAddress(broker, target.topic(), target.queueId()), queue -> new ArrayList<>())
+                QueueAddress queue = new QueueAddress(broker, target.topic(), target.queueId());
+                byBlock.computeIfAbsent(Block.around(queue, target.queueOffset()), block -> new ArrayList<>())
                         .add(target);
             }
         }
-        byQueue.forEach((queue, all) -> {
-            all.sort(Comparator.comparingLong(Reference.Target::queueOffset));
-            int first = 0;
-            for (int end = 1; end <= all.size(); end++) {
-                if (end == all.size()
-                        || all.get(end).queueOffset() - all.get(first).queueOffset() >= MAX_PER_PULL) {
-                    reads.add(readNeighbours(queue, all.subList(first, end), found));
-                    first = end;
-                }
-            }
-        });
+        boolean isBacklog = targets.size() >= FEWEST_FOR_BLOCKS;
+        byBlock.forEach((block, some) -> reads.add(
+                isBacklog && some.stream().allMatch(each -> each.bytes() <= MOST_BYTES_IN_BLOCK)
+                        ? readBlock(block, some, found)
+                        : readNeighbours(block.queue(), some, found)));
         return Stages.all(reads).thenApply(done -> found);
+    }
+
+    /** The pull of a block misses its last messages if others in it are large, or if it began before they were stored. */
+    private CompletionStage<Void> readBlock(Block block, List<Reference.Target> targets, Map<Long, MessageExt> found) {
+        return calls.blocks
+                .get(block, () -> pull(block.queue(), block.first(), PulledBlocks.SIZE))
+                .thenCompose(pulled -> readNeighbours(block.queue(), take(targets, pulled, found), found));
     }
 
     /** A pull misses messages that are large, not indexed yet, or in a topic that was deleted. These are read alone. */
     private CompletionStage<Void> readNeighbours(
             QueueAddress queue, List<Reference.Target> targets, Map<Long, MessageExt> found) {
-        long first = targets.get(0).queueOffset();
-        int count = (int) (targets.get(targets.size() - 1).queueOffset() - first) + 1;
-        if (targets.size() == 1) {
-            return readAlone(targets.get(0), found);
+        if (targets.size() <= 1) {
+            return readEachAlone(targets, found);
         }
+        LongSummaryStatistics offsets =
+                targets.stream().mapToLong(Reference.Target::queueOffset).summaryStatistics();
+        return pull(queue, offsets.getMin(), (int) (offsets.getMax() - offsets.getMin()) + 1)
+                .thenCompose(pulled -> readEachAlone(take(targets, pulled, found), found));
+    }
+
+    private CompletionStage<EncodedMessages> pull(QueueAddress queue, long first, int count) {
         return broker.referenceReads()
                 .run(() -> calls.pull(queue, PullFilter.ALL, first, count, 0))
                 .handle((pulled, fault) -> {
                     if (fault != null && !GatewayException.of(fault).isRemoteRefusal()) {
                         throw GatewayException.of(fault);
                     }
-                    Map<Long, MessageExt> byOffset = new HashMap<>();
-                    if (fault == null) {
-                        pulled.messages().forEach(each -> byOffset.put(each.getCommitLogOffset(), each));
-                    }
-                    return byOffset;
-                })
-                .thenCompose(pulled -> {
-                    List<CompletionStage<Void>> others = new ArrayList<>();
-                    for (Reference.Target target : targets) {
-                        MessageExt message = pulled.get(target.logOffset());
-                        if (message == null) {
-                            others.add(readAlone(target, found));
-                        } else {
-                            found.put(target.logOffset(), message);
-                        }
-                    }
-                    return Stages.all(others);
+                    return fault == null && pulled.messages() instanceof EncodedMessages messages
+                            ? messages
+                            : new EncodedMessages(null, null);
                 });
+    }
+
+    /** Adds the targets that were pulled to those found, and returns the others. */
+    private static List<Reference.Target> take(
+            List<Reference.Target> targets, EncodedMessages pulled, Map<Long, MessageExt> found) {
+        List<Reference.Target> missing = new ArrayList<>(0);
+        for (Reference.Target target : targets) {
+            MessageExt message = pulled.copyAt(target.logOffset());
+            if (message == null) {
+                missing.add(target);
+            } else {
+                found.put(target.logOffset(), message);
+            }
+        }
+        return missing;
+    }
+
+    private CompletionStage<Void> readEachAlone(List<Reference.Target> targets, Map<Long, MessageExt> found) {
+        return Stages.all(targets.stream().map(each -> readAlone(each, found)).toList());
     }
 
     private CompletionStage<Void> readAlone(Reference.Target target, Map<Long, MessageExt> found) {

@@ -105,7 +105,7 @@ public final class TrialCalls {
 
     private static boolean contains(RemotingCommand response, byte[] expected) {
         return response.getCode() == ResponseCode.SUCCESS
-                && MessageListDecoder.decode(response.getBody()).stream()
+                && EncodedMessages.in(response.getBody()).stream()
                         .anyMatch(message -> Arrays.equals(message.getBody(), expected));
     }
 }

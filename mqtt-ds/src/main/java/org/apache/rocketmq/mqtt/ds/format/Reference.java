@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
@@ -118,10 +119,12 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** The numbers of the messages that belong to a light queue. */
     public List<Integer> numbersIn(String queue) {
-        return IntStream.range(0, targets.size())
-                .filter(number -> includes(queue, number))
-                .boxed()
-                .toList();
+        List<Integer> numbers = new ArrayList<>();
+        long bits = queues.getOrDefault(queue, 0L) & (-1L >>> (MOST - targets.size()));
+        for (; bits != 0; bits &= bits - 1) {
+            numbers.add(Long.numberOfTrailingZeros(bits));
+        }
+        return numbers;
     }
 
     /** The number of the message at an offset of the commit log; -1 if the reference lacks it. */
@@ -201,32 +204,82 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** @return null if the message is no reference, or not a valid one */
     public static @Nullable Reference decode(MessageExt stored) {
+        return decode(stored, null);
+    }
+
+    /**
+     * Each reader of up to 64 light queues decodes the same reference, so a target is decoded only when it is used.
+     *
+     * @param onlyQueue leaves out the other light queues, unless it is null
+     * @return null if the message is no reference, or not a valid one
+     */
+    public static @Nullable Reference decode(MessageExt stored, @Nullable String onlyQueue) {
         int size = sizeOf(stored);
-        if (size == 0 || stored.getBody() == null) {
+        byte[] body = stored.getBody();
+        if (size == 0 || body == null || body.length == 0 || (body[0] != OF_BURST && body[0] != OF_SERVICES)) {
             return null;
         }
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(stored.getBody()))) {
-            byte kind = in.readByte();
-            if (kind != OF_BURST && kind != OF_SERVICES) {
-                return null;
-            }
-            List<Target> targets = new ArrayList<>(size);
-            while (targets.size() < size) {
-                targets.add(new Target(
-                        in.readUTF(),
-                        in.readInt(),
-                        in.readLong(),
-                        in.readLong(),
-                        in.readInt(),
-                        kind == OF_BURST ? null : new OfService(in.readInt(), in.readBoolean())));
-            }
+        ByteBuffer in = ByteBuffer.wrap(body).position(1);
+        try {
+            List<Target> targets = new EncodedTargets(in, size, body[0] == OF_SERVICES);
             Map<String, Long> queues = new LinkedHashMap<>();
-            for (int count = in.readUnsignedShort(); count > 0; count--) {
-                queues.put(in.readUTF(), in.readLong());
+            for (int count = Short.toUnsignedInt(in.getShort()); count > 0; count--) {
+                String name = readName(in);
+                long bits = in.getLong();
+                if (onlyQueue == null || onlyQueue.equals(name)) {
+                    queues.put(name, bits);
+                }
             }
             return new Reference(MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues);
-        } catch (IOException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
             return null; // the body is cut off; the reader counts and logs the message
+        }
+    }
+
+    /** Names of topics and light queues are ASCII. */
+    private static String readName(ByteBuffer in) {
+        int length = Short.toUnsignedInt(in.getShort());
+        in.position(in.position() + length);
+        return new String(in.array(), in.position() - length, length, StandardCharsets.ISO_8859_1);
+    }
+
+    /** The targets in a body. Immutable. */
+    private static final class EncodedTargets extends AbstractList<Target> {
+
+        private static final int NUMBER_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
+        private static final int SERVICE_BYTES = Integer.BYTES + 1;
+
+        private final byte[] body;
+        private final int[] starts;
+        private final boolean isOfServices;
+
+        /** Moves the buffer behind the targets. */
+        EncodedTargets(ByteBuffer in, int size, boolean isOfServices) {
+            this.body = in.array();
+            this.starts = new int[size];
+            this.isOfServices = isOfServices;
+            for (int number = 0; number < size; number++) {
+                starts[number] = in.position();
+                int topicBytes = Short.toUnsignedInt(in.getShort());
+                in.position(in.position() + topicBytes + NUMBER_BYTES + (isOfServices ? SERVICE_BYTES : 0));
+            }
+        }
+
+        @Override
+        public Target get(int number) {
+            ByteBuffer in = ByteBuffer.wrap(body).position(starts[number]);
+            return new Target(
+                    readName(in),
+                    in.getInt(),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getInt(),
+                    isOfServices ? new OfService(in.getInt(), in.get() != 0) : null);
+        }
+
+        @Override
+        public int size() {
+            return starts.length;
         }
     }
 }

@@ -86,7 +86,7 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
                 messages.add(StoredMessage.undeliverable(at, position, stored.getStoreTimestamp()));
                 continue;
             }
-            Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored);
+            Reference reference = CopyTopics.contain(stored.getTopic()) ? null : Reference.decode(stored, queue.name());
             if (reference == null) {
                 messages.add(decode(stored, at, position));
                 continue;

@@ -11,7 +11,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.sysflag.MessageSysFlag;
 import org.junit.jupiter.api.Test;
 
-final class MessageListDecoderTest {
+final class EncodedMessagesTest {
 
     @Test
     void decodesTheMessagesAfterAnInvalidOne() throws Exception {
@@ -19,7 +19,7 @@ final class MessageListDecoderTest {
         answer.put(stored("first", 0, 0));
         answer.put(stored("says it is compressed and is not", 1, MessageSysFlag.COMPRESSED_FLAG));
         answer.put(stored("third", 2, 0));
-        var messages = MessageListDecoder.decode(answer.array());
+        var messages = EncodedMessages.in(answer.array());
         assertThat(messages).extracting(MessageExt::getQueueOffset).containsExactly(0L, 1L, 2L);
         assertThat(messages).extracting(MessageExt::getTopic).containsExactly("topic", "", "topic");
         assertThat(messages).extracting(MessageExt::getCommitLogOffset).containsExactly(0L, 100L, 200L);

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The latest pulls for references, each of a <i>block</i> of {@value #SIZE} offsets of a consume queue. A burst mixes the
+ * messages of many sessions, and those that return together would each pull the same ones. Thread-safe.
+ */
+final class PulledBlocks {
+
+    /** Brokers return at most so many messages at once. */
+    static final int SIZE = 32;
+
+    private static final long MOST_BYTES = 16 << 20;
+
+    private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
+    private final Cache<Block, EncodedMessages> pulled = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MOST_BYTES)
+            .<Block, EncodedMessages>weigher((block, messages) -> messages.bytes())
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .softValues() // the cache expires only while it is used
+            .build();
+
+    /** @param first a multiple of {@link #SIZE} */
+    record Block(QueueAddress queue, long logGeneration, long first) {
+
+        static Block around(QueueAddress queue, long offset) {
+            return new Block(queue, queue.broker().logGeneration(), offset - offset % SIZE);
+        }
+    }
+
+    /** The messages of a block, from memory or from one pull for all callers. Only a complete block is kept. */
+    CompletionStage<EncodedMessages> get(Block block, Supplier<CompletionStage<EncodedMessages>> pull) {
+        EncodedMessages known = pulled.getIfPresent(block);
+        if (known != null) {
+            return CompletableFuture.completedStage(known);
+        }
+        CompletableFuture<EncodedMessages> mine = new CompletableFuture<>();
+        CompletableFuture<EncodedMessages> earlier = running.putIfAbsent(block, mine);
+        if (earlier != null) {
+            return earlier;
+        }
+        pull.get().whenComplete((messages, fault) -> {
+            if (fault == null && messages.size() == SIZE) {
+                pulled.put(block, messages);
+            }
+            running.remove(block);
+            if (fault == null) {
+                mine.complete(messages);
+            } else {
+                mine.completeExceptionally(fault);
+            }
+        });
+        return mine;
+    }
+}
