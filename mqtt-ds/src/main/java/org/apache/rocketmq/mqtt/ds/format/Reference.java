@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An internal message that adds stored messages of its broker to light queues, in their order: a burst of one publisher
+ * An internal message that adds stored messages of its broker to light queues, in their order: a burst of devices' messages
  * (ADR 022), or messages of backend services from one consume queue (ADR 004).
  *
  * <p>Subscribers see message number {@code n} at the log position of the reference plus {@code n}. No other message has

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.List;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -11,10 +12,17 @@ final class BurstSize {
 
     private static final long MOST_BYTES = 256 << 10;
 
+    /** A full burst of these fits. */
+    static final long MOST_BYTES_OF_SMALL_MESSAGE = MOST_BYTES / Reference.MOST;
+
     private final Set<QueueName> queues = new HashSet<>();
     private int messages;
     private int nameBytes;
     private long bytes;
+
+    boolean addAll(List<Publication> publications) {
+        return publications.stream().allMatch(this::add);
+    }
 
     /** Counts a message, and returns whether all counted ones fit one burst. */
     boolean add(Publication publication) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a burst of one publisher in two steps: its messages in batches without light queues, then a {@link Reference}
+ * Stores a burst in two steps: its messages in batches without light queues, then a {@link Reference}
  * that adds them to the light queues in their order. If the broker does not take the reference, the queues get copies.
  * Any thread.
  */
@@ -94,12 +97,15 @@ final class BurstWriter {
 
     private CompletionStage<Void> addToQueues(String id, List<Publication> burst) {
         List<Unlisted> unlisted = new ArrayList<>(burst.size());
-        Throwable firstFault = null;
+        Map<@Nullable ClientId, Throwable> firstFaults = new HashMap<>();
         for (Publication each : burst) {
             CompletableFuture<Stored> original = each.original().outgoing().stored;
             Throwable fault = original.handle((stored, failure) -> failure).join();
+            Throwable firstFault = firstFaults.get(each.message().publisher());
             if (fault != null || !each.hasSubscribers()) {
-                firstFault = firstFault == null && each.comesAgainAfter(fault) ? fault : firstFault;
+                if (firstFault == null && each.comesAgainAfter(fault)) {
+                    firstFaults.put(each.message().publisher(), fault);
+                }
                 each.finish(fault);
             } else if (firstFault != null && !each.isAtMostOnce()) {
                 each.finish(firstFault); // it must not overtake the one that the client sends again
@@ -110,8 +116,8 @@ final class BurstWriter {
         return addFrom(0, unlisted, id, new HashSet<>()).handle((done, fault) -> {
             unlisted.forEach(each -> each.publication().finish(fault));
             for (Publication each : burst) {
-                Throwable failure = each.done().handle((stored, cause) -> cause).join();
-                if (each.comesAgainAfter(failure)) {
+                Throwable failure = each.faultToRepeat();
+                if (failure != null) {
                     throw GatewayException.of(failure);
                 }
             }
@@ -192,7 +198,7 @@ final class BurstWriter {
         Stored stored = message.stored();
         QueueAddress queue = stored.queue();
         return new Reference.Target(
-                message.publication().original().sender().parent(),
+                queue == null ? message.publication().original().sender().parent() : queue.topic(),
                 queue == null ? 0 : queue.queueId(),
                 stored.queueOffset(),
                 Broker.uncounted(stored.position()),

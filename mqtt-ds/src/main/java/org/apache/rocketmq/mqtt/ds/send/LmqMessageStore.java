@@ -57,6 +57,7 @@ public final class LmqMessageStore implements MessageStore {
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
     private final BurstWriter bursts;
+    private final SharedBursts shared;
     private final WillBursts wills;
     private final ReferenceStore references;
     private final ReplySender replies;
@@ -98,6 +99,7 @@ public final class LmqMessageStore implements MessageStore {
                 replication);
         this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
+        this.shared = new SharedBursts(senders, bursts);
         this.wills = new WillBursts(senders, bursts);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
@@ -258,7 +260,7 @@ public final class LmqMessageStore implements MessageStore {
 
     private PublisherSequence sequenceOf(ClientId publisher) {
         return sequences.computeIfAbsent(
-                publisher, key -> new PublisherSequence(key, senders, bursts, ended -> sequences.remove(key, ended)));
+                publisher, key -> new PublisherSequence(key, senders, bursts, shared, ended -> sequences.remove(key, ended)));
     }
 
     /** Keeps only the order of the message's topic. */

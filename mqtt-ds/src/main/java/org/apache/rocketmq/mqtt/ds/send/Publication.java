@@ -58,6 +58,13 @@ record Publication(
         return fault != null && !isAtMostOnce() && GatewayException.of(fault).category() == Category.RETRY;
     }
 
+    /** The failure of a finished message that {@linkplain #comesAgainAfter comes again}; otherwise null. */
+    @Nullable
+    Throwable faultToRepeat() {
+        Throwable fault = done.isCompletedExceptionally() ? done.handle((stored, cause) -> cause).join() : null;
+        return comesAgainAfter(fault) ? fault : null;
+    }
+
     void finish(@Nullable Throwable fault) {
         if (fault == null) {
             done.complete(null);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
+import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds the messages of one publisher to light queues in its order, across topics. A message waits until the earlier ones
  * are stored, and one of another topic also until the other gateways know of them: their subscribers must not read it
- * first. Messages that have gathered meanwhile are stored as one burst. If the broker keeps the order of its requests,
+ * first. Messages that have gathered meanwhile are stored as one burst, perhaps a {@linkplain SharedBursts shared} one.
+ * If the broker keeps the order of its requests,
  * messages of one topic do not wait, but follow each other to their {@link OrderedSender}.
  *
  * <p>Lives while it has messages, or other gateways do not know of them. Guarded by this; one thread at a time runs its
@@ -30,9 +33,13 @@ final class PublisherSequence {
     /** A burst takes two requests after each other. */
     private static final int SMALLEST_BURST = 3;
 
+    /** More messages are worth a burst of their own. */
+    private static final int LARGEST_SHARE = SharedBursts.FEWEST_MESSAGES - 1;
+
     private final ClientId publisher;
     private final Senders senders;
     private final BurstWriter bursts;
+    private final SharedBursts shared;
     private final Consumer<PublisherSequence> onEnd;
     private final ArrayDeque<Publication> waiting = new ArrayDeque<>(2);
 
@@ -51,10 +58,11 @@ final class PublisherSequence {
     private boolean running;
     private boolean ended;
 
-    PublisherSequence(ClientId publisher, Senders senders, BurstWriter bursts, Consumer<PublisherSequence> onEnd) {
+    PublisherSequence(ClientId publisher, Senders senders, BurstWriter bursts, SharedBursts shared, Consumer<PublisherSequence> onEnd) {
         this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;
+        this.shared = shared;
         this.onEnd = onEnd;
     }
 
@@ -69,11 +77,56 @@ final class PublisherSequence {
                 return true; // the step that takes the first one goes on
             }
         }
-        senders.cluster().eventLoops().afterInput(this::run); // the packets that came with it can join its burst
+        shared.runAfterInput(this); // the packets that came with it can join its burst
         return true;
     }
 
-    private void run() {
+    synchronized int waiting() {
+        return waiting.size();
+    }
+
+    /** The waiting messages, if they may be stored now in a burst with those of other publishers; otherwise null. */
+    synchronized @Nullable Share offer() {
+        if (waiting.isEmpty() || waiting.size() > LARGEST_SHARE) {
+            return null;
+        }
+        List<Publication> messages = List.copyOf(waiting);
+        Destination destination = mayStore(messages) ? shared.destinationOf(messages.get(0)) : null;
+        for (int i = 1; i < messages.size() && destination != null; i++) {
+            destination = destination.equals(shared.destinationOf(messages.get(i))) ? destination : null;
+        }
+        return destination == null ? null : new Share(this, destination, messages);
+    }
+
+    /** A reference can name the unconfirmed messages of only one publisher. */
+    private boolean mayStore(List<Publication> share) {
+        return !running
+                && storing == 0
+                && (knownToPeers == null || haveLastQueues(share))
+                && !senders.unconfirmed().hasAnyOf(publisher);
+    }
+
+    /** Removes offered messages, which must then be {@linkplain #stored(Share) stored}. False if another thread was faster. */
+    @SuppressWarnings("ReferenceEquality")
+    synchronized boolean take(Share share) {
+        boolean isUnchanged = waiting.peekFirst() == share.messages().get(0) && mayStore(share.messages());
+        if (isUnchanged) {
+            storing++;
+            beginBurst(share.messages());
+        }
+        return isUnchanged;
+    }
+
+    /** All messages of the share are finished. */
+    void stored(Share share) {
+        Throwable first = null;
+        for (int i = 0; i < share.messages().size() && first == null; i++) {
+            first = share.messages().get(i).faultToRepeat();
+        }
+        stored(queuesOf(share.messages()), first);
+    }
+
+    void run() {
         synchronized (this) {
             if (running || ended) {
                 return; // the other thread sees the change
@@ -116,13 +169,17 @@ final class PublisherSequence {
                     (knownToPeers == null && storing == 1) || next.queues().equals(lastQueues) ? next.queues() : null;
             return () -> store(next);
         }
+        beginBurst(burst);
+        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
+    }
+
+    private void beginBurst(List<Publication> burst) {
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         if (knownToPeers == null) {
-            lastQueues = next.queues();
+            lastQueues = burst.get(0).queues();
             lastQueues = haveLastQueues(burst) ? lastQueues : null;
         }
-        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
     }
 
     /** Such messages need not wait for other gateways: the light queues themselves keep their order. */
@@ -195,7 +252,11 @@ final class PublisherSequence {
         if (known != null) {
             known.thenRun(() -> peersAnswered(known, queues));
         }
-        run();
+        if (waiting() == 0) {
+            run();
+        } else {
+            shared.runAfterInput(this);
+        }
     }
 
     private void noteUnconfirmed(Collection<QueueName> queues) {

@@ -80,9 +80,16 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
 
     /** Whether only a batch keeps the order of several messages at this message's broker. False if that is not known. */
     boolean needsBatchForOrder(Outgoing message) {
+        Broker broker = brokerForBatch(message);
+        return broker != null && !broker.keepsOrder();
+    }
+
+    /** The message's broker; null if it is not known yet, or takes no batches. */
+    @Nullable
+    Broker brokerForBatch(Outgoing message) {
         TopicQueues known = context.topics().known(key.parent());
         QueueAddress home = known == null ? null : home(known, message);
-        return home != null && !home.broker().keepsOrder() && takesBatches(home);
+        return home != null && takesBatches(home) ? home.broker() : null;
     }
 
     /** Whether the message can be sent without a request before it. */

@@ -61,6 +61,10 @@ final class UnconfirmedMessages {
         }
     }
 
+    boolean hasAnyOf(ClientId publisher) {
+        return !isEmpty && !of(publisher).isEmpty();
+    }
+
     private synchronized List<EarlierMessage> of(ClientId publisher) {
         removeOld();
         Entry entry = publishers.get(publisher);
