@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.time.Duration;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -184,6 +186,39 @@ final class PublisherOrderTest {
             assertThat(there.early()).containsOnly("4");
             awaitPayloads(there, Collections.nCopies((int) references(), "4"));
             awaitPayloads(ofFirst, Collections.nCopies((int) references(), "0"));
+        }
+    }
+
+    @Test
+    void takesEntriesFromMemoryAsAReaderOfTheBrokerFindsThem() throws Exception {
+        PublishHistory history = new PublishHistory();
+        TopicFilter filter = new TopicFilter(parent + "/3");
+        long before = b.meters.count("mqtt_pull_confirmed");
+        AtomicInteger rounds = new AtomicInteger();
+        try (Subscriber ofFirst = a.subscribe(parent + "/0");
+                Subscriber ofNext = a.subscribe(parent + "/4");
+                Subscriber there = b.subscribe(filter.value())) {
+            await().atMost(20, SECONDS).pollInterval(Duration.ofMillis(10)).until(() -> {
+                rounds.incrementAndGet();
+                done(a.server.store().append(message(3, Qos.AT_LEAST_ONCE), history));
+                done(Stages.all(burst(() -> IntStream.of(4, 13, 14, 23, 24)
+                        .mapToObj(i -> a.server.store().append(message(i, Qos.AT_LEAST_ONCE), history))
+                        .toList())));
+                return b.meters.count("mqtt_pull_confirmed") >= before + 4;
+            });
+            List<String> expected = Collections.nCopies(rounds.get(), List.of("3", "13", "23")).stream()
+                    .flatMap(List::stream)
+                    .toList();
+            awaitPayloads(there, expected);
+            awaitPayloads(ofFirst, Collections.nCopies(rounds.get(), "0"));
+            await().atMost(20, SECONDS).until(() -> ofNext.payloads().size() == expected.size());
+
+            try (Subscriber resumed = Subscriber.resuming(filter, StartPoint.EARLIEST, a.server)) {
+                awaitPayloads(resumed, expected);
+                assertThat(there.stored())
+                        .usingRecursiveFieldByFieldElementComparatorIgnoringFields("storedAtMillis")
+                        .isEqualTo(resumed.stored());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.ArrayList;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,6 +24,9 @@ public final class UnreadMessages {
     private static final int MOST_STREAMS = 256;
 
     private MessageWindow early = MessageWindow.emptyAt(0);
+    /** The same messages as {@link #early}. */
+    private final ArrayDeque<Shown> shown = new ArrayDeque<>(2);
+
     /** Begins with a message without content, unless it is empty. */
     private final ArrayDeque<Announced> held = new ArrayDeque<>(2);
 
@@ -42,15 +46,37 @@ public final class UnreadMessages {
      *
      * @param stream a gateway announces the messages of each publisher and topic in order as long as it uses the same
      *     stream. When it may have failed to announce one, it starts another
-     * @param part its number among the {@linkplain StoredMessage#parts parts} of an entry, or {@link #WHOLE}
      */
-    public record Content(Message message, long stream, int part) {
-
-        /** The message has an entry of its own in the queue. */
-        public static final int WHOLE = -1;
+    public record Content(Message message, long stream, Part part) {
 
         public Content(Message message, long stream) {
-            this(message, stream, WHOLE);
+            this(message, stream, Part.WHOLE);
+        }
+    }
+
+    /**
+     * The place of a message among the {@linkplain StoredMessage#parts parts} of an entry.
+     *
+     * @param number among all messages that were stored together
+     * @param inQueue how many of them belong to this light queue
+     * @param inAll how many there are
+     */
+    public record Part(int number, int inQueue, int inAll) {
+
+        /** The message has an entry of its own in the queue. */
+        public static final Part WHOLE = new Part(-1, 1, 1);
+
+        public boolean isWhole() {
+            return number < 0;
+        }
+    }
+
+    /** @param entry of {@link #early} */
+    private record Shown(StoredMessage entry, Part part) {
+
+        /** Where the broker has stored the entry of the queue. */
+        long start() {
+            return entry.commitLogOffset() - Math.max(0, part.number());
         }
     }
 
@@ -90,14 +116,22 @@ public final class UnreadMessages {
 
     private void show(long position, Content content) {
         long now = System.currentTimeMillis();
-        StoredMessage next = content.part() == Content.WHOLE
+        StoredMessage next = content.part().isWhole()
                 ? new StoredMessage(content.message(), early.end(), position, now)
                 : StoredMessage.ofParts(
                         early.end(),
                         position,
                         now,
-                        List.of(StoredMessage.part(content.message(), content.part(), position, now)));
+                        List.of(StoredMessage.part(content.message(), content.part().number(), position, now)));
         early = early.append(List.of(next), MOST, Long.MAX_VALUE);
+        shown.addLast(new Shown(next, content.part()));
+        dropReadEntries();
+    }
+
+    private void dropReadEntries() {
+        while (shown.size() > early.size()) {
+            shown.removeFirst();
+        }
     }
 
     private void hold(Announced announced) {
@@ -119,6 +153,7 @@ public final class UnreadMessages {
             unread++;
         }
         early = early.from(unread); // a reader skips the others that were read
+        dropReadEntries();
         Announced next;
         while ((next = held.peekFirst()) != null && (next.content() != null || next.position() <= readTo)) {
             held.removeFirst();
@@ -132,6 +167,7 @@ public final class UnreadMessages {
     /** Forgets all messages: they are lost, or will be read. */
     public void clear() {
         early = MessageWindow.emptyAt(early.end());
+        shown.clear();
         held.clear();
         streams.clear();
         heldWeight = 0;
@@ -155,6 +191,43 @@ public final class UnreadMessages {
             }
         }
         return contents;
+    }
+
+    /**
+     * The next entries of the queue as a reader would find them, up to the first that is not completely {@linkplain
+     * #early available}. Their time is that of the announcement.
+     *
+     * @param offset of the first entry in the queue
+     * @param starts where the broker has stored the entries in its commit log
+     */
+    public List<StoredMessage> entriesAt(long offset, List<Long> starts) {
+        Map<Long, List<Shown>> byStart = new HashMap<>();
+        for (Shown each : shown) {
+            List<Shown> parts = byStart.computeIfAbsent(each.start(), start -> new ArrayList<>(each.part.inQueue()));
+            if (parts.isEmpty() || parts.get(parts.size() - 1).part.number() < each.part.number()) {
+                parts.add(each);
+            }
+        }
+        List<StoredMessage> entries = new ArrayList<>(starts.size());
+        for (long start : starts) {
+            List<Shown> parts = byStart.get(start);
+            if (parts == null || parts.size() != parts.get(0).part.inQueue()) {
+                break;
+            }
+            entries.add(entryOf(parts, offset + entries.size()));
+        }
+        return entries;
+    }
+
+    private static StoredMessage entryOf(List<Shown> parts, long offset) {
+        Shown first = parts.get(0);
+        long millis = first.entry.storedAtMillis();
+        if (first.part.isWhole()) {
+            return new StoredMessage(first.entry.message(), offset, first.start(), millis);
+        }
+        List<StoredMessage> messages =
+                parts.stream().map(each -> each.entry.firstMessage()).toList();
+        return StoredMessage.ofParts(offset, first.start() + first.part.inAll() - 1, millis, messages);
     }
 
     /** Whether a message was announced that is neither read nor available. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -28,11 +29,47 @@ final class UnreadMessagesTest {
         unread.announce(50, new Content(message, 9), Long.MAX_VALUE);
         unread.readTo(50);
 
-        unread.announce(105, new Content(message, 9, 5), Long.MAX_VALUE);
+        unread.announce(105, new Content(message, 9, new Part(5, 1, 6)), Long.MAX_VALUE);
 
         StoredMessage early = unread.early().get(unread.early().first()).firstMessage();
         assertThat(early).isEqualTo(StoredMessage.part(message, 5, 105, early.storedAtMillis()));
         assertThat(unread.contents()).containsOnlyKeys(105L);
+    }
+
+    @Test
+    void makesEntriesInTheOrderOfTheBroker() {
+        announce(300);
+        announcePart(100, new Part(1, 2, 5));
+        announcePart(100, new Part(3, 2, 5));
+
+        List<StoredMessage> entries = unread.entriesAt(7, List.of(100L, 300L));
+
+        assertThat(entries).extracting(StoredMessage::offset).containsExactly(7L, 8L);
+        assertThat(entries).extracting(StoredMessage::commitLogOffset).containsExactly(104L, 300L);
+        assertThat(entries.get(0).parts()).extracting(StoredMessage::commitLogOffset).containsExactly(101L, 103L);
+        assertThat(entries.get(1).message().payload().utf8()).isEqualTo("m300");
+    }
+
+    @Test
+    void makesNoEntryFromOneOnThatWasNotAnnounced() {
+        announce(100);
+        announce(300);
+
+        assertThat(unread.entriesAt(0, List.of(100L, 200L, 300L))).hasSize(1);
+    }
+
+    @Test
+    void makesNoEntryOfABurstThatLacksAMessage() {
+        announcePart(100, new Part(1, 2, 5));
+        announcePart(100, new Part(1, 2, 5));
+        announce(300);
+
+        assertThat(unread.entriesAt(0, List.of(100L, 300L))).isEmpty();
+    }
+
+    private void announcePart(long start, Part part) {
+        long position = start + part.number();
+        unread.announce(position, new Content(content(position, 1).message(), 1, part), UNLIMITED);
     }
 
     @Test

@@ -212,14 +212,7 @@ public final class BrokerCalls {
     }
 
     private CompletionStage<Optional<Long>> maxOffsetIfExists(QueueAddress queue, Replica server) {
-        QueryConsumeQueueRequestHeader header = new QueryConsumeQueueRequestHeader();
-        header.setTopic(queue.topic());
-        header.setQueueId(queue.queueId());
-        header.setIndex(0);
-        header.setCount(1);
-        CompletionStage<RemotingCommand> answer =
-                connections.read(server, queue.broker(), RequestCode.QUERY_CONSUME_QUEUE, header);
-        return answer.thenCompose(response -> {
+        return askForIndex(queue, server, 0, 1).thenCompose(response -> {
             String remark = String.valueOf(response.getRemark());
             byte[] body = response.getBody();
             if (AsyncRemotingClient.isSuccess(response) && body != null) {
@@ -236,6 +229,24 @@ public final class BrokerCalls {
             }
             throw AsyncRemotingClient.refusal("end offset of " + queue, response);
         });
+    }
+
+    /** The log positions of up to {@code max} entries. Only the master is asked. Does not create the queue. */
+    public CompletionStage<LogPositions> logPositions(QueueAddress queue, long offset, int max) {
+        Replica server = queue.broker().forPulls();
+        return server.isMaster()
+                ? askForIndex(queue, server, offset, max)
+                        .thenApply(response -> LogPositions.in(response, queue.broker(), offset, max))
+                : CompletableFuture.completedStage(LogPositions.UNKNOWN);
+    }
+
+    private CompletionStage<RemotingCommand> askForIndex(QueueAddress queue, Replica server, long offset, int max) {
+        QueryConsumeQueueRequestHeader header = new QueryConsumeQueueRequestHeader();
+        header.setTopic(queue.topic());
+        header.setQueueId(queue.queueId());
+        header.setIndex(offset);
+        header.setCount(max);
+        return connections.read(server, queue.broker(), RequestCode.QUERY_CONSUME_QUEUE, header);
     }
 
     /** Whether a queue exists. Does not create it. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,6 +96,14 @@ public final class LightQueue {
                 () -> report(own, offset, calls.pull(own, PullFilter.ALL, offset, max, holdMillis)),
                 PullResponse::max,
                 merged -> merged.pull(offset, max, holdMillis));
+    }
+
+    /** See {@link BrokerCalls#logPositions}. They are unknown once a bucket may have entries, too. */
+    public CompletionStage<LogPositions> logPositions(long offset, int max) {
+        return ask(
+                () -> calls.logPositions(own, offset, max),
+                known -> Math.max(offset, known.end()),
+                merged -> CompletableFuture.completedStage(LogPositions.UNKNOWN));
     }
 
     /** The offset of the first entry at or after a log position; the end of the queue if there is none. */

@@ -117,6 +117,11 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         return (queues.getOrDefault(queue, 0L) >>> number & 1) != 0;
     }
 
+    /** How many messages belong to a light queue. */
+    public int countIn(String queue) {
+        return Long.bitCount(queues.getOrDefault(queue, 0L));
+    }
+
     /** The numbers of the messages that belong to a light queue. */
     public List<Integer> numbersIn(String queue) {
         List<Integer> numbers = new ArrayList<>();

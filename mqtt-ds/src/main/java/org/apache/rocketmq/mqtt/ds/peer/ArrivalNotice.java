@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Tells another gateway of a message in a light queue, at a log position or {@link ArrivalListener#UNKNOWN}.
  *
  * @param message null if the gateway must read the message from the broker
- * @param part see {@link Content#part}
  */
 record ArrivalNotice(
         QueueName queue,
         String broker,
         long position,
         @Nullable Message message,
-        int part) {
+        Part part) {
 
     private static final byte VERSION = 1;
 
@@ -40,7 +39,7 @@ record ArrivalNotice(
     static final QueueName SOME_FORGOTTEN = new QueueName("~forgotten");
 
     ArrivalNotice(QueueName queue, String broker, long position, @Nullable Message message) {
-        this(queue, broker, position, message, Content.WHOLE);
+        this(queue, broker, position, message, Part.WHOLE);
     }
 
     ArrivalNotice(QueueName queue, String broker, long position) {

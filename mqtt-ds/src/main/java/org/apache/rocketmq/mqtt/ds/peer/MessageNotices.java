@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,7 +16,6 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
 
     /** The message of the last notice that has one, which is also in this queue. */
     private static final byte SAME_MESSAGE = 2;
-    /** The number of a message in its burst (1 byte), and then one of the above. Only for gateways that read references. */
+    /** The {@link Part} of a message in its burst (3 bytes), and then one of the above. Only for gateways that read references. */
     private static final byte PART = 3;
 
     /**
@@ -55,9 +55,11 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 out.writeUTF(notice.broker());
                 out.writeLong(notice.position());
                 Message message = notice.message();
-                if (notice.part() != Content.WHOLE) {
+                if (!notice.part().isWhole()) {
                     out.writeByte(PART);
-                    out.writeByte(notice.part());
+                    out.writeByte(notice.part().number());
+out.writeByte(notice.part().inQueue());
+out.writeByte(notice.part().inAll());
                 }
                 if (message == null) {
                     out.writeByte(NOTHING);
@@ -102,7 +104,7 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 String broker = in.readUTF();
                 long position = in.readLong();
                 int kind = in.readByte();
-                int part = kind == PART ? in.readUnsignedByte() : Content.WHOLE;
+                Part part = kind == PART ? new Part(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte()) : Part.WHOLE;
                 kind = kind == PART ? in.readByte() : kind;
                 last = kind == MESSAGE ? message(in) : last;
                 notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part));

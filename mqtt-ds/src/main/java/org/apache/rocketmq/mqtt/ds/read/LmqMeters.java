@@ -9,6 +9,7 @@ final class LmqMeters {
     final Meters.Counter pulls;
     final Meters.Counter pullsWithMessages;
     final Meters.Counter messages;
+    final Meters.Counter confirmed;
     final Meters.Counter catchUpPulls;
     final Meters.Counter offsetSearches;
     final Meters.Counter pullFailures;
@@ -27,6 +28,7 @@ final class LmqMeters {
         pulls = meters.counter("mqtt_pulls", "kind", "tail");
         pullsWithMessages = meters.counter("mqtt_pulls_found", "kind", "tail");
         messages = meters.counter("mqtt_pull_messages", "kind", "tail");
+        confirmed = meters.counter("mqtt_pull_confirmed");
         catchUpPulls = meters.counter("mqtt_pulls", "kind", "laggard");
         offsetSearches = meters.counter("mqtt_queue_searches");
         pullFailures = meters.counter("mqtt_pull_failures");

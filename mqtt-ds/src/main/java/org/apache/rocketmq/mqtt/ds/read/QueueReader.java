@@ -42,16 +42,6 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         boolean isAtEnd() {
             return first + messages.size() >= response.max();
         }
-
-        /** Whether there is anything to deliver. */
-        boolean hasMessages() {
-            for (StoredMessage entry : messages) {
-                if (entry.firstMessage().isDeliverable()) {
-                    return true;
-                }
-            }
-            return false;
-        }
     }
 
     /** @param max messages, including those that references name; the first entry may name more */

@@ -140,6 +140,11 @@ final class QueueWindow {
         return unread.contents();
     }
 
+    /** See {@link UnreadMessages#entriesAt}. */
+    synchronized List<StoredMessage> announcedEntries(long offset, List<Long> starts) {
+        return unread.entriesAt(offset, starts);
+    }
+
     /** Forgets the announced messages: they do not appear in the queue. */
     synchronized void forgetAnnounced() {
         unread.clear();

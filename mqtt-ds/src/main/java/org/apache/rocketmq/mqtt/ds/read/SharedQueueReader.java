@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,10 @@ final class SharedQueueReader implements SharedQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedQueueReader.class);
     private static final int MAX_MESSAGES_PER_PULL = 256;
+
+    /** Fewer announced messages cost as little to pull. */
+    private static final int FEWEST_TO_CONFIRM = 3;
+
     private static final int MAX_EMPTY_PULLS = 12;
 
     /** An hour of the usual sweeps: the index of a broker can stand still until an operator helps. */
@@ -297,6 +302,43 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().pulls.increment();
         PullMonitor.Pull mine = monitor.begin();
         planOverdueCheck();
+        if (window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
+            confirmAnnounced(mine);
+        } else {
+            pullMessages(mine);
+        }
+    }
+
+    /** The messages are in memory, so the broker only has to tell their order, and that there are no others. */
+    private void confirmAnnounced(PullMonitor.Pull mine) {
+        long offset = window.end();
+        reader.queue().logPositions(offset, MAX_MESSAGES_PER_PULL).whenComplete((found, fault) -> {
+            if (monitor.end(mine)) {
+                onStepDone(() -> onPositions(offset, found), fault);
+            }
+        });
+    }
+
+    private void onPositions(long offset, LogPositions found) {
+        if (!isStartValid()) {
+            step();
+            return;
+        }
+        List<StoredMessage> entries = window.announcedEntries(offset, found.positions());
+        if (entries.isEmpty()) {
+            PullMonitor.Pull next = monitor.begin();
+            planOverdueCheck();
+            pullMessages(next);
+            return;
+        }
+        failures = 0;
+        emptyPulls = 0;
+        reader.queue().broker().sawMessageAt(entries.get(entries.size() - 1).commitLogOffset());
+        context.meters().confirmed.add(entries.size());
+        append(entries, offset + entries.size() >= found.end());
+    }
+
+    private void pullMessages(PullMonitor.Pull mine) {
         // Messages of other queues end a held pull at a bucket, and would keep all its readers going.
         boolean holds = !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
         long holdMillis = holds ? context.holdMillis() : 0;
@@ -307,17 +349,17 @@ final class SharedQueueReader implements SharedQueue {
                         ? CompletableFuture.completedStage(response)
                         : CompletableFuture.failedStage(fault);
                 pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL, window::announced))
-                        .whenComplete(this::onPullDone);
+                        .whenComplete((result, failure) -> onStepDone(() -> handle(result), failure));
             }
         });
     }
 
-    private void onPullDone(@Nullable ReadResult result, @Nullable Throwable fault) {
+    private void onStepDone(Runnable ifSuccessful, @Nullable Throwable fault) {
         try {
-            if (result != null) {
-                handle(result);
+            if (fault == null) {
+                ifSuccessful.run();
             } else {
-                pauseAfter(fault == null ? new IllegalStateException("a pull returned nothing") : fault);
+                pauseAfter(fault);
             }
         } catch (RuntimeException e) {
             LOG.error("queue={} broker={} reading failed", name(), broker(), e);
@@ -361,27 +403,31 @@ final class SharedQueueReader implements SharedQueue {
             throw new IllegalStateException("a pull response with outcome FOUND has no messages");
         }
         tellOtherQueues(result);
+        append(messages, result.isAtEnd());
+    }
+
+    private void append(List<StoredMessage> messages, boolean isAtEnd) {
         long waited = monitor.readTo(messages.get(messages.size() - 1).commitLogOffset(), System.nanoTime());
         if (waited >= 0) {
             context.meters().arrivalToRead.recordNanos(waited);
         }
         context.meters().pullsWithMessages.increment();
         context.meters().messages.add(messages.size());
-        if (result.first() > window.end()) {
-            window.skipTo(result.first());
+        if (messages.get(0).offset() > window.end()) {
+            window.skipTo(messages.get(0).offset());
         }
         window.append(messages);
-        if (result.isAtEnd()) {
+        if (isAtEnd) {
             window.caughtUp();
         }
         queue.signal(this);
         checking = false;
-        boolean hasMessages = result.hasMessages();
+        boolean hasMessages = messages.stream().anyMatch(each -> each.firstMessage().isDeliverable());
         if (hasMessages) {
             readsWithMessages.incrementAndGet();
         }
         // Without a held pull, only a pause keeps the window until the subscribers have read it.
-        boolean rests = hasMessages && result.isAtEnd() && reader.queue().expectsBucket();
+        boolean rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
         if (!closed && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
             stepAfterPause();
         } else {

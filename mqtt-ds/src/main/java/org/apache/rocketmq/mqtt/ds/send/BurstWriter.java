@@ -175,7 +175,7 @@ final class BurstWriter {
                                 .map(Unlisted::positionToRestore)
                                 .toList();
                         storedReferences.add(content, positions, stored, reference.body.length);
-                        referred(reference, stored, messages);
+                        referred(content, reference, stored, messages);
                     } else {
                         LOG.debug("broker={} reference={} not stored: {}", broker, id, fault.toString());
                         notReferred(broker, reference, queues, messages);
@@ -205,14 +205,14 @@ final class BurstWriter {
                 message.publication().message().weight());
     }
 
-    private void referred(Outgoing reference, Stored stored, List<Unlisted> messages) {
+    private void referred(Reference content, Outgoing reference, Stored stored, List<Unlisted> messages) {
         references.increment();
         long first = stored.position();
         if (first != ArrivalListener.UNKNOWN) {
             stored.broker().acknowledgedAt(first + messages.size() - 1);
         }
         for (int number = 0; number < messages.size(); number++) {
-            senders.announcePart(messages.get(number).publication(), number, reference, stored);
+            senders.announcePart(messages.get(number).publication(), number, content, reference, stored);
         }
         messages.forEach(each -> each.publication().finish(null));
     }

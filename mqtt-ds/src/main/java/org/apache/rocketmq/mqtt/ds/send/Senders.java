@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -182,7 +183,7 @@ record Senders(
             boolean mustBeRead = send.outgoing().mayHaveCopy()
                     || publication.hasCopies()
                     || send.outgoing().namesEarlierMessages();
-            Content content = contentOf(publication, mustBeRead ? null : stored, Content.WHOLE);
+            Content content = isAvailableEarly(publication, mustBeRead ? null : stored) ? new Content(publication.message(), OWN_STREAM) : null;
             if (fault == null) {
                 announce(send.queues(), stored.broker(), stored.position(), content);
             } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
@@ -192,32 +193,36 @@ record Senders(
     }
 
     /** Announces a message of a burst, which has its number in the reference that was stored. */
-    void announcePart(Publication publication, int number, Outgoing reference, Stored stored) {
+    void announcePart(Publication publication, int number, Reference content, Outgoing reference, Stored stored) {
         long position =
                 stored.position() == ArrivalListener.UNKNOWN ? ArrivalListener.UNKNOWN : stored.position() + number;
         boolean mustBeRead = reference.mayHaveCopy() || reference.namesEarlierMessages();
-        Content content = contentOf(publication, mustBeRead ? null : stored, number);
-        announce(publication.queues(), stored.broker(), position, content);
+        boolean isInMemory = isAvailableEarly(publication, mustBeRead ? null : stored);
+        for (QueueName queue : publication.queues()) {
+            Part part = new Part(number, content.countIn(queue.value()), content.targets().size());
+            Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
+            arrivals.onArrival(queue, stored.broker(), position, early, Source.OWN);
+        }
     }
 
     /**
-     * What subscribers can get before they could read the message.
+     * Whether subscribers can get the message before they could read it.
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    private static @Nullable Content contentOf(Publication publication, @Nullable Stored stored, int part) {
+    private static boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
         Message message = publication.message();
         PublishHistory history = publication.history();
         if (history == null) {
-            return null;
+            return false;
         }
         if (stored == null || stored.position() == ArrivalListener.UNKNOWN) {
             history.failed(message.topic());
-            return null;
+            return false;
         }
-        boolean isAllowed = history.stored(message, stored.broker().name())
-                && !stored.broker().capabilities().sends().showsLate();
-        return isAllowed && message.weight() <= MAX_IN_MEMORY ? new Content(message, OWN_STREAM, part) : null;
+        return history.stored(message, stored.broker().name())
+                && !stored.broker().capabilities().sends().showsLate()
+                && message.weight() <= MAX_IN_MEMORY;
     }
 
     void announce(Collection<QueueName> queues, Broker broker, long position, @Nullable Content content) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,8 +32,8 @@ final class MessageNoticesTest {
                         new ArrivalNotice(QUEUE, "brökér", ArrivalListener.UNKNOWN),
                         new ArrivalNotice(OTHER, "brökér", 7, message),
                         new ArrivalNotice(QUEUE, "broker-b", 8, empty),
-                        new ArrivalNotice(QUEUE, "broker-b", 163, message, 63),
-                        new ArrivalNotice(OTHER, "broker-b", 163, message, 63)));
+                        new ArrivalNotice(QUEUE, "broker-b", 163, message, new Part(63, 64, 64)),
+                        new ArrivalNotice(OTHER, "broker-b", 163, message, new Part(63, 1, 64))));
 
         MessageNotices decoded = MessageNotices.decode(notices.encode());
 
