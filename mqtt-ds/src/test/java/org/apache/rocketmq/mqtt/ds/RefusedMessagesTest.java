@@ -95,10 +95,8 @@ final class RefusedMessagesTest {
         long references = GATEWAY.meters.count("mqtt_store_references");
         DefaultMQProducer service = service();
         try {
-            await().atMost(20, SECONDS).until(() -> {
-                service.send(keyed("first"));
-                return !subscriber.received().isEmpty();
-            });
+            service.send(keyed("first"));
+            await().atMost(20, SECONDS).until(() -> subscriber.payloads().equals(List.of("first")));
             String large = "x".repeat(40_000);
 
             service.send(keyed(large));

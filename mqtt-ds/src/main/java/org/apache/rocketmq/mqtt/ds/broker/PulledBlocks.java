@@ -19,7 +19,8 @@ final class PulledBlocks {
     /** Brokers return at most so many messages at once. */
     static final int SIZE = 32;
 
-    private static final long MOST_BYTES = 16 << 20;
+    /** Sessions read at different speeds. */
+    private static final long MOST_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
     private final Cache<Block, EncodedMessages> pulled = CacheBuilder.newBuilder()

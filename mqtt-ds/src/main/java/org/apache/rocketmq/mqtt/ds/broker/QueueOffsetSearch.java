@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.common.MixAll;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -65,6 +66,17 @@ public record QueueOffsetSearch(BrokerCalls calls, QueueAddress queue, long mark
 
     /** The log position after the message at an offset; the mark if the message has expired. */
     private CompletionStage<Long> positionAfter(long offset) {
+        if (MixAll.isLmq(queue.topic())) {
+            return positionAfterPulled(offset); // only a reference itself tells how many positions it takes
+        }
+        // Pulls from a compaction topic show offsets in other files than the commit log.
+        return calls.logPositions(queue, offset, 1)
+                .thenCompose(index -> index.positions().isEmpty()
+                        ? positionAfterPulled(offset)
+                        : CompletableFuture.completedStage(index.positions().get(0) + 1));
+    }
+
+    private CompletionStage<Long> positionAfterPulled(long offset) {
         return calls.pull(queue, PullFilter.ALL, offset, 1, 0).thenApply(pulled -> {
             if (pulled.messages().isEmpty()) {
                 // Expired messages are before all others.
