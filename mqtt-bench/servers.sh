@@ -13,7 +13,7 @@ and writes FOLDER/table.md and FOLDER/chart.svg. Maven fetches RocketMQ, HiveMQ 
 mqtt-bench/target/servers. Nothing else uses them. mosquitto and RabbitMQ take part if their programs are in PATH.
 RocketMQ opens some ports on all addresses of the host; docs/benchmarks.md shows how to hide them.
 
-  --short                five rounds in 10 to 15 minutes, without the RocketMQ SDK and Moquette
+  --short                five rounds in about ten minutes, without the RocketMQ SDK and Moquette
   --rocketmq BROKER,...  the version (5.5.0) or lib/ of a release, which runs with its default settings;
                          or embedded, the tuned broker of the distribution
   --baseline FOLDER      also measure this distribution of the gateway, for example an earlier release

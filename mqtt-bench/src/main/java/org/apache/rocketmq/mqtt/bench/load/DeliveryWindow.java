@@ -55,7 +55,7 @@ final class DeliveryWindow implements ClientObserver {
         return awaited.getAndUpdate(publisher, now -> now > most ? now : now + times) <= most;
     }
 
-    /** Returns at this moment, by {@link System#nanoTime()}. */
+    /** Starts the publishers, which stop at this moment of {@link System#nanoTime()}. */
     void publishUntil(long end) {
         clients.publish(publisher -> {
             AtomicInteger turn = new AtomicInteger();
@@ -68,6 +68,5 @@ final class DeliveryWindow implements ClientObserver {
                 return clients.next(topic * awaited.length() + publisher, now);
             };
         });
-        Pacer.parkUntil(end);
     }
 }

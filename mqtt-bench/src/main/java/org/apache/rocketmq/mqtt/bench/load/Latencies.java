@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.AtomicHistogram;
 
-/** A histogram in microseconds with three digits. Any thread may record; read it when the run is over. */
+/** A histogram in microseconds with three digits. Any thread may record and count; read the rest when the run is over. */
 public final class Latencies {
     private static final long MOST = TimeUnit.MINUTES.toMicros(10);
 

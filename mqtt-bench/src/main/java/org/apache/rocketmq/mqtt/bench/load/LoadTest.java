@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
+import java.util.stream.Stream;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 
 /**
@@ -58,6 +60,24 @@ public record LoadTest(String name) implements Scenario {
         return Topology.pairs(prefix, options.number("pairs"), qos, options.subscribeQos());
     }
 
+    private record Counts(long sent, long acknowledged, long received) {
+
+        static Counts of(Timings.Phase... phases) {
+            return new Counts(
+                    sum(phases, Timings.Phase::sendLag),
+                    sum(phases, Timings.Phase::acknowledged),
+                    sum(phases, Timings.Phase::endToEnd));
+        }
+
+        private static long sum(Timings.Phase[] phases, Function<Timings.Phase, Latencies> kind) {
+            return Stream.of(phases).map(kind).mapToLong(Latencies::count).sum();
+        }
+
+        Counts minus(Counts earlier) {
+            return new Counts(sent - earlier.sent, acknowledged - earlier.acknowledged, received - earlier.received);
+        }
+    }
+
     private boolean isClosedLoop(Options options) {
         return name.equals("throughput") || (name.equals("raw") && options.number("inflight") > 0);
     }
@@ -67,18 +87,27 @@ public record LoadTest(String name) implements Scenario {
         long start = System.nanoTime();
         long from = start + options.nanos("warmup");
         long end = from + options.nanos("seconds");
+        Timings.Phase before = clients.timings().begin(start);
         Timings.Phase phase = clients.timings().begin(from);
+        Counts counts;
         if (isClosedLoop(options)) {
             DeliveryWindow.of(options, clients, name.equals("throughput") ? options.number("topics") : 1)
                     .publishUntil(end);
+            // By their time, not by that of the message: at a slow server, one window of messages outlasts the test.
+            Pacer.parkUntil(from);
+            Counts atFirst = Counts.of(before, phase);
+            Pacer.parkUntil(end);
+            counts = Counts.of(before, phase).minus(atFirst);
+            clients.awaitDelivered(options.number("drain"), report);
         } else {
             Pacer.run(options.number("rate"), start, end, clients::send);
+            clients.awaitDelivered(options.number("drain"), report);
+            counts = Counts.of(phase);
         }
-        clients.awaitDelivered(options.number("drain"), report);
         double seconds = (end - from) / 1e9;
-        report.put("rate", "sent_per_second", phase.sendLag().count() / seconds);
-        report.put("rate", "acknowledged_per_second", phase.acknowledged().count() / seconds);
-        report.put("rate", "received_per_second", phase.endToEnd().count() / seconds);
+        report.put("rate", "sent_per_second", counts.sent() / seconds);
+        report.put("rate", "acknowledged_per_second", counts.acknowledged() / seconds);
+        report.put("rate", "received_per_second", counts.received() / seconds);
         phase.describe(report);
         clients.describe(report);
         figures.end(report, clients.published());

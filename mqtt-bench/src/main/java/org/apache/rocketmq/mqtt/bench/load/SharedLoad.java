@@ -84,6 +84,7 @@ final class SharedLoad implements AutoCloseable {
     /** Publishes until this moment, as fast as the messages are delivered. */
     void publishUntil(long end) {
         window.publishUntil(end);
+        Pacer.parkUntil(end);
     }
 
     /** Messages that have arrived at any member. */

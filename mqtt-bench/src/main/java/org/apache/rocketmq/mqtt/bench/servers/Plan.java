@@ -37,7 +37,7 @@ record Plan(List<Workload> workloads, int rounds, int seconds, int warmUpSeconds
                     Workload.STREAMS,
                     Workload.SMALL_CONNECT),
             5,
-            2,
+            1,
             45);
 
     static Plan of(Options options) throws UsageException {

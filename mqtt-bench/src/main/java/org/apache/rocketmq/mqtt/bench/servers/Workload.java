@@ -62,8 +62,8 @@ enum Workload {
             Figure.CONNACK_MEDIAN,
             Figure.CONNACK_P99),
     SMALL_CONNECT(
-            "4,000 clients connect and subscribe, 2,000/s",
-            "connections --n 4000 --rate 2000 --hold 0 --sub devices/%d",
+            "2,000 clients connect and subscribe, 2,000/s",
+            "connections --n 2000 --rate 2000 --hold 0 --sub devices/%d",
             "(has no MQTT connections)",
             Figure.CONNACK_MEDIAN,
             Figure.CONNACK_P99);
