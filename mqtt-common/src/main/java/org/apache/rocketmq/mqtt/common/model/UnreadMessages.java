@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
-import java.util.ArrayList;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -122,7 +122,8 @@ public final class UnreadMessages {
                         early.end(),
                         position,
                         now,
-                        List.of(StoredMessage.part(content.message(), content.part().number(), position, now)));
+                        List.of(StoredMessage.part(
+                                content.message(), content.part().number(), position, now)));
         early = early.append(List.of(next), MOST, Long.MAX_VALUE);
         shown.addLast(new Shown(next, content.part()));
         dropReadEntries();

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +46,9 @@ final class UnreadMessagesTest {
 
         assertThat(entries).extracting(StoredMessage::offset).containsExactly(7L, 8L);
         assertThat(entries).extracting(StoredMessage::commitLogOffset).containsExactly(104L, 300L);
-        assertThat(entries.get(0).parts()).extracting(StoredMessage::commitLogOffset).containsExactly(101L, 103L);
+        assertThat(entries.get(0).parts())
+                .extracting(StoredMessage::commitLogOffset)
+                .containsExactly(101L, 103L);
         assertThat(entries.get(1).message().payload().utf8()).isEqualTo("m300");
     }
 

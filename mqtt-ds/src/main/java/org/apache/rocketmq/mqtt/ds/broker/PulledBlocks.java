@@ -20,7 +20,8 @@ final class PulledBlocks {
     static final int SIZE = 32;
 
     /** Sessions read at different speeds. */
-    private static final long MOST_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long MOST_BYTES =
+            Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
     private final Cache<Block, EncodedMessages> pulled = CacheBuilder.newBuilder()

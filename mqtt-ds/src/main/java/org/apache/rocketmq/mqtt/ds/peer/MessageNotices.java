@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.peer;
 
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -16,6 +15,7 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +58,8 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
                 if (!notice.part().isWhole()) {
                     out.writeByte(PART);
                     out.writeByte(notice.part().number());
-out.writeByte(notice.part().inQueue());
-out.writeByte(notice.part().inAll());
+                    out.writeByte(notice.part().inQueue());
+                    out.writeByte(notice.part().inAll());
                 }
                 if (message == null) {
                     out.writeByte(NOTHING);
@@ -104,7 +104,9 @@ out.writeByte(notice.part().inAll());
                 String broker = in.readUTF();
                 long position = in.readLong();
                 int kind = in.readByte();
-                Part part = kind == PART ? new Part(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte()) : Part.WHOLE;
+                Part part = kind == PART
+                        ? new Part(in.readUnsignedByte(), in.readUnsignedByte(), in.readUnsignedByte())
+                        : Part.WHOLE;
                 kind = kind == PART ? in.readByte() : kind;
                 last = kind == MESSAGE ? message(in) : last;
                 notices.add(new ArrivalNotice(queue, broker, position, kind == NOTHING ? null : last, part));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
@@ -422,7 +422,8 @@ final class SharedQueueReader implements SharedQueue {
         }
         queue.signal(this);
         checking = false;
-        boolean hasMessages = messages.stream().anyMatch(each -> each.firstMessage().isDeliverable());
+        boolean hasMessages =
+                messages.stream().anyMatch(each -> each.firstMessage().isDeliverable());
         if (hasMessages) {
             readsWithMessages.incrementAndGet();
         }

@@ -260,7 +260,8 @@ public final class LmqMessageStore implements MessageStore {
 
     private PublisherSequence sequenceOf(ClientId publisher) {
         return sequences.computeIfAbsent(
-                publisher, key -> new PublisherSequence(key, senders, bursts, shared, ended -> sequences.remove(key, ended)));
+                publisher,
+                key -> new PublisherSequence(key, senders, bursts, shared, ended -> sequences.remove(key, ended)));
     }
 
     /** Keeps only the order of the message's topic. */

@@ -61,7 +61,9 @@ record Publication(
     /** The failure of a finished message that {@linkplain #comesAgainAfter comes again}; otherwise null. */
     @Nullable
     Throwable faultToRepeat() {
-        Throwable fault = done.isCompletedExceptionally() ? done.handle((stored, cause) -> cause).join() : null;
+        Throwable fault = done.isCompletedExceptionally()
+                ? done.handle((stored, cause) -> cause).join()
+                : null;
         return comesAgainAfter(fault) ? fault : null;
     }
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
-import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
+import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Destination;
+import org.apache.rocketmq.mqtt.ds.send.SharedBursts.Share;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,12 @@ final class PublisherSequence {
     private boolean running;
     private boolean ended;
 
-    PublisherSequence(ClientId publisher, Senders senders, BurstWriter bursts, SharedBursts shared, Consumer<PublisherSequence> onEnd) {
+    PublisherSequence(
+            ClientId publisher,
+            Senders senders,
+            BurstWriter bursts,
+            SharedBursts shared,
+            Consumer<PublisherSequence> onEnd) {
         this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Part;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -183,7 +183,9 @@ record Senders(
             boolean mustBeRead = send.outgoing().mayHaveCopy()
                     || publication.hasCopies()
                     || send.outgoing().namesEarlierMessages();
-            Content content = isAvailableEarly(publication, mustBeRead ? null : stored) ? new Content(publication.message(), OWN_STREAM) : null;
+            Content content = isAvailableEarly(publication, mustBeRead ? null : stored)
+                    ? new Content(publication.message(), OWN_STREAM)
+                    : null;
             if (fault == null) {
                 announce(send.queues(), stored.broker(), stored.position(), content);
             } else if (GatewayException.of(fault).category() == Category.RETRY) { // a broker may have stored it
@@ -199,7 +201,8 @@ record Senders(
         boolean mustBeRead = reference.mayHaveCopy() || reference.namesEarlierMessages();
         boolean isInMemory = isAvailableEarly(publication, mustBeRead ? null : stored);
         for (QueueName queue : publication.queues()) {
-            Part part = new Part(number, content.countIn(queue.value()), content.targets().size());
+            Part part = new Part(
+                    number, content.countIn(queue.value()), content.targets().size());
             Content early = isInMemory ? new Content(publication.message(), OWN_STREAM, part) : null;
             arrivals.onArrival(queue, stored.broker(), position, early, Source.OWN);
         }

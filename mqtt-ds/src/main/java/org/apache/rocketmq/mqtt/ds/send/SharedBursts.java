@@ -52,7 +52,9 @@ final class SharedBursts {
     }
 
     private void run(Set<PublisherSequence> sequences) {
-        if (sequences.size() > 1 && count(sequences) >= FEWEST_MESSAGES && senders.arrivals().allReadReferences()) {
+        if (sequences.size() > 1
+                && count(sequences) >= FEWEST_MESSAGES
+                && senders.arrivals().allReadReferences()) {
             Map<Destination, List<Share>> offered = new HashMap<>();
             for (PublisherSequence each : sequences) {
                 Share share = each.offer();
