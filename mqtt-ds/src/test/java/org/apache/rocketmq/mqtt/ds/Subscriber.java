@@ -105,11 +105,7 @@ final class Subscriber implements AutoCloseable {
             message.parts().forEach(part -> keep(queue, part));
             return;
         }
-        if (message.commitLogOffset()
-                >= from.marks().values().stream()
-                        .mapToLong(Long::longValue)
-                        .min()
-                        .orElse(0)) {
+        if (message.commitLogOffset() >= from.at(queue.broker())) {
             received.add(message);
             arrived.add(new Arrived(queue.broker(), message.message()));
         }
