@@ -44,6 +44,9 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     private static final int SINGLES_PER_BURST = 15;
     private static final int BURST = 9;
 
+    /** One of so many bursts comes from all publishers, so that gateways store it in shared bursts. */
+    private static final int BURSTS_PER_CROWD = 5;
+
     /** How often subscribers make sure that the gateway has their acknowledgements. */
     private static final int PING_MILLIS = 250;
 
@@ -156,11 +159,16 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
         scene.later(0, this::ping);
     }
 
-    /** Bursts of one publisher and QoS after another, until the pacer is closed. */
+    /** Bursts of one publisher and QoS after another, and some of all publishers at once, until the pacer is closed. */
     Pacer bursts(int singlesPerSecond) {
-        return new Pacer(
-                (double) singlesPerSecond / SINGLES_PER_BURST,
-                (index, due) -> clients.sendBurst((int) (index * TOPICS_EACH % firstWillFlow), TOPICS_EACH, BURST));
+        return new Pacer((double) singlesPerSecond / SINGLES_PER_BURST, (index, due) -> {
+            int flow = (int) (index * TOPICS_EACH % firstWillFlow);
+            int flowsEach = LEVELS.size() * TOPICS_EACH;
+            int end = index % BURSTS_PER_CROWD == 0 ? flow + firstWillFlow : flow + 1;
+            for (; flow < end; flow += flowsEach) {
+                clients.sendBurst(flow % firstWillFlow, TOPICS_EACH, BURST);
+            }
+        });
     }
 
     private void ping() {

@@ -99,7 +99,7 @@ public final class LmqMessageStore implements MessageStore {
                 replication);
         this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
-        this.shared = new SharedBursts(senders, bursts);
+        this.shared = new SharedBursts(senders, bursts, meters);
         this.wills = new WillBursts(senders, bursts);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +26,7 @@ final class SharedBursts {
 
     private final Senders senders;
     private final BurstWriter writer;
+    private final Meters.Counter stored;
     private final Map<Executor, Set<PublisherSequence>> ready = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
@@ -33,9 +35,10 @@ final class SharedBursts {
     /** All waiting messages of a publisher. */
     record Share(PublisherSequence sequence, Destination destination, List<Publication> messages) {}
 
-    SharedBursts(Senders senders, BurstWriter writer) {
+    SharedBursts(Senders senders, BurstWriter writer, Meters meters) {
         this.senders = senders;
         this.writer = writer;
+        this.stored = meters.counter("mqtt_store_shared_bursts");
     }
 
     /** Runs a sequence when the current loop has handled all input that is there; on any other thread, at once. */
@@ -103,6 +106,7 @@ final class SharedBursts {
         if (shares.isEmpty()) {
             return;
         }
+        stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
         Stages.start(() -> writer.store(burst), Runnable::run).whenComplete((done, fault) -> {
