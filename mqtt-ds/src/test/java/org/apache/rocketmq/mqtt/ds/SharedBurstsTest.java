@@ -12,6 +12,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -22,6 +23,9 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
+import org.apache.rocketmq.mqtt.embedded.SdkClients;
+import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
+import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,41 +35,42 @@ import org.junit.jupiter.api.Test;
 /** Publishers that get messages in one turn of an event loop, beside a real broker. */
 final class SharedBurstsTest {
 
-    private static final TestGateways GATEWAYS = new TestGateways();
-    private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private static Gateway a;
-    private static Gateway b;
+    private static final DefaultMQAdminExt ADMIN = new DefaultMQAdminExt();
 
+    private final TestGateways gateways = new TestGateways(); // new ones, which do not remember a quota
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final Gateway a = gateways.start("a");
+    private final Gateway b = gateways.start("b");
     private final String parent = "t" + UUID.randomUUID().toString().replace("-", "");
     private Subscriber here;
     private Subscriber there;
-    private long referencesBefore;
 
     @BeforeAll
-    static void start() {
-        a = GATEWAYS.start("a");
-        b = GATEWAYS.start("b");
-        a.server.eventLoops().use(LOOP, NioSocketChannel.class);
+    static void connect() throws Exception {
+        ADMIN.setNamesrvAddr(SharedRocketMq.get().namesrvAddr());
+        ADMIN.setInstanceName("shared-bursts");
+        ADMIN.start();
     }
 
     @BeforeEach
     void subscribe() throws Exception {
+        a.server.eventLoops().use(loop, NioSocketChannel.class);
         done(a.server.store().append(message(-1, 0))); // creates the RocketMQ topic
         here = a.subscribe(parent + "/#");
         there = b.subscribe(parent + "/+/+");
-        referencesBefore = a.meters.count("mqtt_store_references");
     }
 
     @AfterEach
-    void unsubscribe() {
+    void stop() {
         here.close();
         there.close();
+        gateways.close();
+        loop.shutdownGracefully(0, 5, SECONDS).syncUninterruptibly();
     }
 
     @AfterAll
-    static void stop() {
-        GATEWAYS.close();
-        LOOP.shutdownGracefully(0, 5, SECONDS).syncUninterruptibly();
+    static void disconnect() {
+        SdkClients.inBackground(ADMIN::shutdown);
     }
 
     @Test
@@ -108,8 +113,39 @@ final class SharedBurstsTest {
         awaitEachInOrder(20, 1);
     }
 
+    @Test
+    void doNotWaitForTheLightQueueOfAnotherAtTheQuota() throws Exception {
+        done(Stages.all(inOneTurn(messages(20, 0, 1))));
+        awaitEachInOrder(20, 1);
+        Message needsQueue = message(99, 0);
+        try (Subscriber added = a.subscribe(needsQueue.topic().value())) {
+            List<Message> messages = new ArrayList<>(messages(20, 1, 2));
+            messages.add(0, needsQueue);
+            CompletionStage<Void> waiting;
+            setQuota(true, 1);
+            try {
+                List<CompletionStage<Void>> results = inOneTurn(messages);
+                waiting = results.get(0);
+                done(Stages.all(results.subList(1, results.size())));
+                assertThat(waiting).isNotDone();
+            } finally {
+                setQuota(false, 2_000_000);
+            }
+            done(waiting);
+            await().atMost(20, SECONDS).until(() -> added.payloads().equals(List.of("99:0")));
+        }
+        awaitEachInOrder(20, 2);
+    }
+
+    private static void setQuota(boolean isEnabled, int queues) throws Exception {
+        Properties properties = new Properties();
+        properties.setProperty("enableLmqQuota", Boolean.toString(isEnabled));
+        properties.setProperty("maxLmqConsumeQueueNum", Integer.toString(queues));
+        ADMIN.updateBrokerConfig(SharedRocketMq.get().brokerAddr(), properties);
+    }
+
     private List<CompletionStage<Void>> inOneTurn(List<Message> messages) throws Exception {
-        return LOOP.submit(() -> messages.stream().map(a.server.store()::append).toList())
+        return loop.submit(() -> messages.stream().map(a.server.store()::append).toList())
                 .get(30, SECONDS);
     }
 
@@ -144,7 +180,7 @@ final class SharedBurstsTest {
     }
 
     private long references() {
-        return a.meters.count("mqtt_store_references") - referencesBefore;
+        return a.meters.count("mqtt_store_references");
     }
 
     private static void done(CompletionStage<?> stage) throws Exception {

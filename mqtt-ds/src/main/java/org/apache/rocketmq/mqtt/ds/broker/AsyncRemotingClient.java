@@ -218,6 +218,7 @@ final class AsyncRemotingClient implements AutoCloseable {
                     RequestCode.SEND_BATCH_MESSAGE,
                     RequestCode.SEND_REPLY_MESSAGE_V2,
                     RequestCode.PULL_MESSAGE,
+                    RequestCode.QUERY_CONSUME_QUEUE,
                     RequestCode.VIEW_MESSAGE_BY_ID,
                     RequestCode.GET_MAX_OFFSET -> link.send(request, pending);
             default -> link.sendBehind(request, pending);

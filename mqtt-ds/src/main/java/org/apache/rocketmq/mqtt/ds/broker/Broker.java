@@ -159,6 +159,11 @@ public final class Broker {
         return willing != null ? willing : hasMaster() ? master() : reachable();
     }
 
+    /** Whether the broker has lately refused a message that needed a new light queue. */
+    public boolean hasReachedQuota() {
+        return lightQueues.hasReachedQuota();
+    }
+
     /** Where {@link BrokerCalls#pullLatest} reads now. */
     public ReadSource readSource() {
         Replica server = forPulls();

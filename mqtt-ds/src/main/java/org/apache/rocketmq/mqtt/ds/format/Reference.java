@@ -243,9 +243,9 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     /** Names of topics and light queues are ASCII. */
     private static String readName(ByteBuffer in) {
-        int length = Short.toUnsignedInt(in.getShort());
-        in.position(in.position() + length);
-        return new String(in.array(), in.position() - length, length, StandardCharsets.ISO_8859_1);
+        byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
+        in.get(name);
+        return new String(name, StandardCharsets.ISO_8859_1);
     }
 
     /** The targets in a body. Immutable. */
@@ -254,13 +254,13 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         private static final int NUMBER_BYTES = 2 * Integer.BYTES + 2 * Long.BYTES;
         private static final int SERVICE_BYTES = Integer.BYTES + 1;
 
-        private final byte[] body;
+        private final ByteBuffer body;
         private final int[] starts;
         private final boolean isOfServices;
 
         /** Moves the buffer behind the targets. */
         EncodedTargets(ByteBuffer in, int size, boolean isOfServices) {
-            this.body = in.array();
+            this.body = in.duplicate();
             this.starts = new int[size];
             this.isOfServices = isOfServices;
             for (int number = 0; number < size; number++) {
@@ -272,7 +272,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
         @Override
         public Target get(int number) {
-            ByteBuffer in = ByteBuffer.wrap(body).position(starts[number]);
+            ByteBuffer in = body.duplicate().position(starts[number]);
             return new Target(
                     readName(in),
                     in.getInt(),

@@ -69,6 +69,8 @@ final class SharedQueueReader implements SharedQueue {
     // Owned by the reading thread:
     private int failures;
     private int emptyPulls;
+    private boolean
+            needsMessages; // log positions were not enough, or did not come: other threads of the broker tell them
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
@@ -302,9 +304,11 @@ final class SharedQueueReader implements SharedQueue {
         context.meters().pulls.increment();
         PullMonitor.Pull mine = monitor.begin();
         planOverdueCheck();
-        if (window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
+        if (!needsMessages && window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
+            needsMessages = true; // until the positions are there
             confirmAnnounced(mine);
         } else {
+            needsMessages = false;
             pullMessages(mine);
         }
     }
@@ -326,11 +330,10 @@ final class SharedQueueReader implements SharedQueue {
         }
         List<StoredMessage> entries = window.announcedEntries(offset, found.positions());
         if (entries.isEmpty()) {
-            PullMonitor.Pull next = monitor.begin();
-            planOverdueCheck();
-            pullMessages(next);
+            step();
             return;
         }
+        needsMessages = entries.size() < found.positions().size();
         failures = 0;
         emptyPulls = 0;
         reader.queue().broker().sawMessageAt(entries.get(entries.size() - 1).commitLogOffset());
@@ -429,7 +432,7 @@ final class SharedQueueReader implements SharedQueue {
         }
         // Without a held pull, only a pause keeps the window until the subscribers have read it.
         boolean rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
-        if (!closed && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
+        if (!closed && !needsMessages && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
             stepAfterPause();
         } else {
             step();

@@ -2,8 +2,8 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -113,14 +115,20 @@ final class BurstWriter {
                 unlisted.add(new Unlisted(each, original.join()));
             }
         }
-        return addFrom(0, unlisted, id, new HashSet<>()).handle((done, fault) -> {
-            unlisted.forEach(each -> each.publication().finish(fault));
+        return addAll(unlisted, id, ConcurrentHashMap.newKeySet()).thenRun(() -> {
             for (Publication each : burst) {
                 Throwable failure = each.faultToRepeat();
                 if (failure != null) {
                     throw GatewayException.of(failure);
                 }
             }
+        });
+    }
+
+    /** Finishes the messages, and does not fail. */
+    private CompletionStage<Void> addAll(List<Unlisted> messages, String id, Set<Broker> served) {
+        return addFrom(0, messages, id, served).handle((done, fault) -> {
+            messages.forEach(each -> each.publication().finish(fault));
             return null;
         });
     }
@@ -136,7 +144,12 @@ final class BurstWriter {
             return addFrom(first + 1, all, id, served);
         }
         if (!next.canBeReferenced() || !served.add(broker)) {
-            return addAlone(next).thenCompose(done -> addFrom(first + 1, all, id, served));
+            // One publisher's copy must neither delay nor fail those of others.
+            Collection<List<Unlisted>> parts = byPublisher(all.subList(first, all.size()));
+            return parts.size() > 1
+                    ? Stages.all(
+                            parts.stream().map(own -> addAll(own, id, served)).toList())
+                    : addAlone(next).thenCompose(done -> addFrom(first + 1, all, id, served));
         }
         // A subscriber has no order across brokers, so the messages at other brokers need not come in between.
         List<Unlisted> ofBroker = all.subList(first, all.size()).stream()
@@ -144,6 +157,15 @@ final class BurstWriter {
                 .takeWhile(Unlisted::canBeReferenced)
                 .toList();
         return refer(id, broker, ofBroker).thenCompose(done -> addFrom(first, all, id, served));
+    }
+
+    private static Collection<List<Unlisted>> byPublisher(List<Unlisted> messages) {
+        Map<@Nullable ClientId, List<Unlisted>> parts = new LinkedHashMap<>();
+        for (Unlisted each : messages) {
+            parts.computeIfAbsent(each.publication().message().publisher(), first -> new ArrayList<>())
+                    .add(each);
+        }
+        return parts.values();
     }
 
     /** Finishes the publications, except those that need a copy because the reference failed. */

@@ -111,15 +111,25 @@ final class PublisherSequence {
                 && !senders.unconfirmed().hasAnyOf(publisher);
     }
 
-    /** Removes offered messages, which must then be {@linkplain #stored(Share) stored}. False if another thread was faster. */
+    /**
+     * Removes offered messages, which must then be {@link #submitted} and {@linkplain #stored(Share) stored}.
+     *
+     * @return false if another thread was faster
+     */
     @SuppressWarnings("ReferenceEquality")
     synchronized boolean take(Share share) {
         boolean isUnchanged = waiting.peekFirst() == share.messages().get(0) && mayStore(share.messages());
         if (isUnchanged) {
+            running = true; // a later message without subscribers would not wait
             storing++;
             beginBurst(share.messages());
         }
         return isUnchanged;
+    }
+
+    /** The share is with its senders. The caller must {@link #run} the sequence afterwards. */
+    synchronized void submitted() {
+        running = false;
     }
 
     /** All messages of the share are finished. */

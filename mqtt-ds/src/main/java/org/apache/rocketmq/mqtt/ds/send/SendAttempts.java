@@ -321,9 +321,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                     "message of " + size + " bytes (expected: at most " + (limit > 0 ? limit + ", " : "")
                             + "the maxMessageSize of " + home.broker() + ")");
         }
+        // A reference cannot go to another broker or leave a queue out, but the copies of its messages can.
+        boolean isFinal = response.result().again() == Again.NO
+                || (response.result() == SendResult.NO_MORE_LIGHT_QUEUES && message.onlyBroker() != null);
         return new GatewayException(
-                response.result().again() == Again.NO ? Category.REFUSED : Category.RETRY,
-                "send to " + home + ": " + response.detail());
+                isFinal ? Category.REFUSED : Category.RETRY, "send to " + home + ": " + response.detail());
     }
 
     private String describe(Outgoing message) {

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.port.Meters;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +110,9 @@ final class SharedBursts {
         stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
-        Stages.start(() -> writer.store(burst), Runnable::run).whenComplete((done, fault) -> {
+        CompletionStage<Void> result = Stages.start(() -> writer.store(burst), Runnable::run);
+        shares.forEach(each -> each.sequence().submitted());
+        result.whenComplete((done, fault) -> {
             burst.forEach(each -> each.finish(fault));
             shares.forEach(each -> each.sequence().stored(each));
         });
@@ -126,6 +129,8 @@ final class SharedBursts {
             return null;
         }
         Broker broker = new SendAttempts(send.sender(), senders.context()).brokerForBatch(send.outgoing());
-        return broker == null ? null : new Destination(send.sender().parent(), broker);
+        return broker == null || broker.hasReachedQuota()
+                ? null
+                : new Destination(send.sender().parent(), broker);
     }
 }

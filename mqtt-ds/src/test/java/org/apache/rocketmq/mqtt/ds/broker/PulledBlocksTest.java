@@ -25,7 +25,8 @@ final class PulledBlocksTest {
         EncodedMessages all = messages(PulledBlocks.SIZE);
         pulls.get(0).complete(all);
 
-        assertThat(List.of(first, meanwhile, read(40))).allMatch(each -> each.getNow(null) == all);
+        assertThat(List.of(first, meanwhile, read(40)))
+                .allSatisfy(each -> assertThat((Object) each.getNow(null)).isSameAs(all));
         assertThat(pulls).hasSize(1);
         assertThat(read(64)).isNotDone();
     }

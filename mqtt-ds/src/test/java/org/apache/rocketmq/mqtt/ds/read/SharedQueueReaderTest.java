@@ -8,16 +8,23 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -32,6 +39,8 @@ import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
+import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
@@ -139,6 +148,57 @@ final class SharedQueueReaderTest {
         done(cluster.commitLogs().refresh(broker));
         await().atMost(20, SECONDS).until(() -> reader.window().end() == 4);
         assertThat(reader.window().first()).isEqualTo(1);
+    }
+
+    @Test
+    void pullsOnlyFromTheFirstMessageOnThatIsNotInMemory() {
+        announceThreeOfFour(request -> positions(99_100L, 99_200L, 99_250L, 99_300L));
+
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
+        assertThat(meters.count("mqtt_pull_confirmed")).isEqualTo(2);
+    }
+
+    @Test
+    void pullsIfTheLogPositionsMayHideAGap() {
+        announceThreeOfFour(request -> positions(99_100L, 99_200L, 99_300L));
+
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
+        assertThat(meters.count("mqtt_pull_confirmed")).isZero();
+    }
+
+    @Test
+    void pullsIfTheBrokerDoesNotTellTheLogPositions() {
+        announceThreeOfFour(request -> null);
+
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 5);
+    }
+
+    /** The broker shows the messages once it is asked for their log positions. */
+    private void announceThreeOfFour(Function<RemotingCommand, @Nullable RemotingCommand> positions) {
+        Content content =
+                new Content(new Message(new TopicName("t"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null), 1);
+        queue = List.of(99_000L);
+        reader.onArrival(99_000, content); // the first of a stream is read
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
+        server.answers(RequestCode.QUERY_CONSUME_QUEUE, request -> {
+            queue = List.of(99_000L, 99_100L, 99_200L, 99_250L, 99_300L);
+            return positions.apply(request);
+        });
+        List.of(99_100L, 99_200L, 99_300L).forEach(position -> reader.onArrival(position, content));
+    }
+
+    private RemotingCommand positions(long... commitLogOffsets) {
+        QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
+        body.setMaxQueueIndex(queue.size());
+        body.setQueueData(new ArrayList<>());
+        for (long each : commitLogOffsets) {
+            ConsumeQueueData entry = new ConsumeQueueData();
+            entry.setPhysicOffset(each);
+            body.getQueueData().add(entry);
+        }
+        RemotingCommand answer = ScriptedServer.code(ResponseCode.SUCCESS, "");
+        answer.setBody(body.encode());
+        return answer;
     }
 
     @Test
