@@ -110,6 +110,8 @@ common_options() {
     printf '%s' " -XX:Tier3DelayOn=0 -XX:Tier3DelayOff=0"
     # and begins to after 65,536 calls at the earliest, when the first clients are served.
     printf '%s' " -XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=19"
+    # Otherwise Java interprets code for longer when much of it waits for the quick compiler, as after a start.
+    printf '%s' " -XX:Tier3LoadFeedback=100"
     # With less inlining, that compiler needs a third of the time, which it takes from the clients.
     printf '%s' " -XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000"
     # Large pages spare page faults and lookups, above all in virtual machines. With this setting, Linux gives them only on request.
