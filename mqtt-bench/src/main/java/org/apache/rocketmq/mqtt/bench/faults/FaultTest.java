@@ -26,7 +26,8 @@ public final class FaultTest implements Scenario {
     private static final int CLIENT_TIMEOUT_MILLIS = 3_000;
     private static final long SPARE_DISK_BYTES = 128 << 20;
     private static final int STORED_MESSAGE_BYTES = 2_000;
-    private static final Pattern COUNTERS = Pattern.compile("^mqtt_(discard|sweep|peer_events|peer_failed)");
+    private static final Pattern COUNTERS =
+            Pattern.compile("^mqtt_(discard|sweep|peer_events|peer_failed|store_shared_bursts|pull_confirmed)");
 
     @Override
     public void run(Options options, Report report) throws Exception {
