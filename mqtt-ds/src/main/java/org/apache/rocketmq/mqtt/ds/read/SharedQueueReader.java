@@ -69,8 +69,8 @@ final class SharedQueueReader implements SharedQueue {
     // Owned by the reading thread:
     private int failures;
     private int emptyPulls;
-    private boolean
-            needsMessages; // log positions were not enough, or did not come: other threads of the broker tell them
+    /** The log positions were not enough, or did not come: a broker tells them on other threads than it pulls on. */
+    private boolean needsMessages;
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {

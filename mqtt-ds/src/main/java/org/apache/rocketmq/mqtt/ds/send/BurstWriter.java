@@ -34,9 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a burst in two steps: its messages in batches without light queues, then a {@link Reference}
- * that adds them to the light queues in their order. If the broker does not take the reference, the queues get copies.
- * Any thread.
+ * Stores a burst in two steps: its messages in batches without light queues, then a {@link Reference} that adds them to
+ * the light queues in their order. If the broker does not take the reference, the queues get copies. Any thread.
  */
 final class BurstWriter {
 
