@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Adds the messages of one publisher to light queues in its order, across topics. A message waits until the earlier ones
  * are stored, and one of another topic also until the other gateways know of them: their subscribers must not read it
  * first. Messages that have gathered meanwhile are stored as one burst, perhaps a {@linkplain SharedBursts shared} one.
- * If the broker keeps the order of its requests,
- * messages of one topic do not wait, but follow each other to their {@link OrderedSender}.
+ * If the broker keeps the order of its requests, messages of one topic do not wait, but follow each other to their
+ * {@link OrderedSender}.
  *
  * <p>Lives while it has messages, or other gateways do not know of them. Guarded by this; one thread at a time runs its
  * steps, outside the lock.
