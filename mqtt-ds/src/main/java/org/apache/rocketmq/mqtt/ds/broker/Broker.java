@@ -159,6 +159,11 @@ public final class Broker {
         return willing != null ? willing : hasMaster() ? master() : reachable();
     }
 
+    /** Whether a controller elects its master. */
+    public boolean hasController() {
+        return logState().term().epoch() > 0;
+    }
+
     /** Whether the broker has lately refused a message that needed a new light queue. */
     public boolean hasReachedQuota() {
         return lightQueues.hasReachedQuota();

@@ -134,7 +134,7 @@ final class BrokerConnections {
      * a moment, and then deletes them. So its answers count only if it is still the master afterwards.
      */
     private CompletionStage<?> checkIfInDoubt(Broker broker) {
-        if (broker.logState().term().epoch() == 0 || !broker.doubts.wasAnyRecently()) {
+        if (!broker.hasController() || !broker.doubts.wasAnyRecently()) {
             return broker.isSuspect() ? askForLogEnd.apply(broker) : CompletableFuture.completedStage(null);
         }
         return askForLogEnd.apply(broker).thenRun(() -> {

@@ -30,7 +30,7 @@ final class EpochWatch {
     /** Asks a master in controller mode for its epochs, if its log has grown and it has answered the poll of this time. */
     void afterPoll(Broker broker, long polledNanos) {
         long mark = broker.mark();
-        if (broker.logState().term().epoch() == 0
+        if (!broker.hasController()
                 || broker.isSuspect()
                 || broker.logEndSince(polledNanos) == StartPoint.UNKNOWN
                 || confirmedMarks.getOrDefault(broker, -1L) == mark

@@ -126,8 +126,9 @@ final class DuplicateCheck {
                 ? findAtMaster(broker, topic, queue, key)
                 : CompletableFuture.failedStage(new GatewayException(
                         Category.RETRY, broker + " is away and may have message " + key + " of topic " + topic));
-        return atMaster.handle((position, fault) -> fault == null
-                        ? CompletableFuture.completedStage(position)
+        // A master that a controller has replaced is listed as a slave, and shows messages until it deletes them.
+        return atMaster.handle((position, fault) -> fault == null || broker.hasController()
+                        ? atMaster
                         : calls.keys().findAtSlave(broker, topic, key).thenApply(copied -> {
                             if (copied.isEmpty()) {
                                 throw GatewayException.of(fault); // the master may still have the message

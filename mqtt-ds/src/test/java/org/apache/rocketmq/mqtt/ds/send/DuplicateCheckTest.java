@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -26,6 +30,8 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -83,6 +89,46 @@ final class DuplicateCheckTest {
         assertThat(check(broker)).isEmpty();
         assertThat(check(broker)).isEmpty();
         assertThat(pauses.stream().filter(pause -> pause > LONG)).hasSize(1);
+    }
+
+    @Test
+    void believesASlaveThatHasTheMessageWhileTheMasterCannotTell() throws Exception {
+        server.endsAt(100);
+
+        assertThat(checkWithMessageOnlyAtTheSlave()).isPresent();
+    }
+
+    /** It may be the former master, which has stored the message after it was replaced. */
+    @Test
+    void believesNoSlaveOfAController() {
+        server.reports(
+                        Map.of("commitLogMaxOffset", "100", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
+                        "enableControllerMode=true")
+                .isFirstMaster()
+                .replicates(100, 100);
+
+        assertThatThrownBy(this::checkWithMessageOnlyAtTheSlave).hasMessageContaining("cannot search now");
+    }
+
+    private Optional<Outgoing.Stored> checkWithMessageOnlyAtTheSlave() throws Exception {
+        MessageExt message = new MessageExt();
+        message.setTopic("parent");
+        message.setBody(new byte[] {1});
+        message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
+        message.setStoreHost(message.getBornHost());
+        MessageAccessor.putProperty(message, MessageProperties.UNIQUE_KEY, "key");
+        RemotingCommand found = ScriptedServer.code(ResponseCode.SUCCESS, "");
+        found.setBody(MessageDecoder.encode(message, false));
+        try (ScriptedServer slave = new ScriptedServer().answers(RequestCode.QUERY_MESSAGE, request -> found)) {
+            server.lists("broker-a", Map.of(0L, server.address(), 1L, slave.address()))
+                    .answers(
+                            RequestCode.QUERY_MESSAGE,
+                            request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "cannot search now"));
+            done(cluster.start(60_000));
+            Broker broker = Objects.requireNonNull(cluster.broker("broker-a"));
+            await().atMost(20, SECONDS).until(broker::isKnown);
+            return check(broker);
+        }
     }
 
     /** Such a master reports an index that is not behind, while messages wait for the slave. */
