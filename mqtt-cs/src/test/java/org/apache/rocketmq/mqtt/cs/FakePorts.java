@@ -82,7 +82,7 @@ public final class FakePorts {
     public final PortControl findAnswers = new PortControl();
 
     public final PortControl starts = new PortControl();
-    /** The step that follows the route of a subscription whose start point came first. */
+    /** Controls {@code LightQueues.routeAdded}, which starts to read the messages of backend services. */
     public final PortControl backendReads = new PortControl();
 
     public final PortControl claims = new PortControl();
