@@ -52,6 +52,11 @@
       <allow pkg="io.netty.channel"/>
     </subpackage>
 
+    <!-- The cache of entries that readers share. -->
+    <subpackage name="read">
+      <allow pkg="com.google.common.cache"/>
+    </subpackage>
+
     <!-- The only room that speaks RocketMQ's remoting. -->
     <subpackage name="broker">
       <allow pkg="org.apache.rocketmq.acl.common"/>

@@ -241,8 +241,34 @@ final class PublisherOrderTest {
         }
     }
 
+    @Test
+    void subscribersThatReturnTogetherShareTheReferencesOfALongBacklog() throws Exception {
+        List<TopicFilter> filters = numbers(10).stream()
+                .map(level -> new TopicFilter(parent + "/" + level))
+                .toList();
+        for (TopicFilter filter : filters) {
+            a.subscribe(filter.value()).close(); // the route stays
+        }
+        publishAll(3_200);
+        long before = b.meters.count("mqtt_pull_shared");
+
+        List<Subscriber> resumed = filters.stream()
+                .map(filter -> Subscriber.resuming(filter, StartPoint.EARLIEST, b.server))
+                .toList();
+        try {
+            numbers(10).forEach(level -> awaitPayloads(resumed.get(Integer.parseInt(level)), endingWith(level, 3_200)));
+        } finally {
+            resumed.forEach(Subscriber::close);
+        }
+        assertThat(b.meters.count("mqtt_pull_shared")).isGreaterThan(before);
+    }
+
     private static List<String> endingWith(String digit) {
-        return numbers(400).stream().filter(number -> number.endsWith(digit)).toList();
+        return endingWith(digit, 400);
+    }
+
+    private static List<String> endingWith(String digit, int count) {
+        return numbers(count).stream().filter(number -> number.endsWith(digit)).toList();
     }
 
     @Test

@@ -98,6 +98,16 @@ public final class LightQueue {
                 merged -> merged.pull(offset, max, holdMillis));
     }
 
+    /** Like {@link #pull}, in another way that knows no buckets. Finds no messages once a bucket may have entries. */
+    public CompletionStage<PullResponse> pullWith(
+            Function<QueueAddress, CompletionStage<PullResponse>> way, long offset) {
+        return ask(
+                () -> report(own, offset, way.apply(own)),
+                response -> Math.max(offset, response.max()),
+                merged -> CompletableFuture.completedStage(
+                        new PullResponse(PullResponse.Outcome.NOTHING_MATCHED, List.of(), offset, offset, offset)));
+    }
+
     /** See {@link BrokerCalls#logPositions}. They are unknown once a bucket may have entries, too. */
     public CompletionStage<LogPositions> logPositions(long offset, int max) {
         return ask(

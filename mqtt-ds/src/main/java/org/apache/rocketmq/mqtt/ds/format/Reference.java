@@ -228,11 +228,15 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         try {
             List<Target> targets = new EncodedTargets(in, size, body[0] == OF_SERVICES);
             Map<String, Long> queues = new LinkedHashMap<>();
+            ByteBuffer wanted =
+                    ByteBuffer.wrap(onlyQueue == null ? new byte[0] : onlyQueue.getBytes(StandardCharsets.ISO_8859_1));
             for (int count = Short.toUnsignedInt(in.getShort()); count > 0; count--) {
-                String name = readName(in);
-                long bits = in.getLong();
-                if (onlyQueue == null || onlyQueue.equals(name)) {
-                    queues.put(name, bits);
+                if (onlyQueue == null) {
+                    queues.put(readName(in), in.getLong());
+                } else if (skipName(in, wanted)) {
+                    queues.put(onlyQueue, in.getLong());
+                } else {
+                    in.position(in.position() + Long.BYTES);
                 }
             }
             return new Reference(MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues);
@@ -246,6 +250,14 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         byte[] name = new byte[Short.toUnsignedInt(in.getShort())];
         in.get(name);
         return new String(name, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns whether it is the wanted one. */
+    private static boolean skipName(ByteBuffer in, ByteBuffer wanted) {
+        int length = Short.toUnsignedInt(in.getShort());
+        int from = in.position();
+        in.position(from + length);
+        return length == wanted.remaining() && in.slice(from, length).equals(wanted);
     }
 
     /** The targets in a body. Immutable. */

@@ -10,6 +10,7 @@ final class LmqMeters {
     final Meters.Counter pullsWithMessages;
     final Meters.Counter messages;
     final Meters.Counter confirmed;
+    final Meters.Counter shared;
     final Meters.Counter catchUpPulls;
     final Meters.Counter offsetSearches;
     final Meters.Counter pullFailures;
@@ -29,6 +30,7 @@ final class LmqMeters {
         pullsWithMessages = meters.counter("mqtt_pulls_found", "kind", "tail");
         messages = meters.counter("mqtt_pull_messages", "kind", "tail");
         confirmed = meters.counter("mqtt_pull_confirmed");
+        shared = meters.counter("mqtt_pull_shared");
         catchUpPulls = meters.counter("mqtt_pulls", "kind", "laggard");
         offsetSearches = meters.counter("mqtt_queue_searches");
         pullFailures = meters.counter("mqtt_pull_failures");

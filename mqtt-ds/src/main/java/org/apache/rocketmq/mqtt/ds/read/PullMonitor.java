@@ -42,6 +42,10 @@ final class PullMonitor {
         return current;
     }
 
+    synchronized boolean isCurrent(Pull pull) {
+        return current == pull;
+    }
+
     /** @return false if the result of the pull must be ignored */
     synchronized boolean end(Pull pull) {
         boolean isCurrent = current == pull;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -42,6 +43,12 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         boolean isAtEnd() {
             return first + messages.size() >= response.max();
         }
+
+        /** Only for a result with messages. */
+        boolean isBeforeSharedEntries() {
+            return SharedEntries.areLikelyBehind(
+                    response.messages().get(messages.size() - 1), response.max() - first - messages.size());
+        }
     }
 
     /** @param max messages, including those that references name; the first entry may name more */
@@ -52,6 +59,11 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     /** The first step of {@link #read}. */
     CompletionStage<PullResponse> pull(long offset, int max, long holdMillis) {
         return queue.pull(offset, max, holdMillis);
+    }
+
+    /** Like {@link #pull}; see {@link SharedEntries#pull}. */
+    CompletionStage<PullResponse> pullShared(SharedEntries shared, long offset, BooleanSupplier isWanted) {
+        return queue.pullWith(own -> shared.pull(own, offset, isWanted), offset);
     }
 
     /**

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -16,11 +15,5 @@ record QueueReaderContext(
         QueueWindow.Memory memory,
         LmqMeters meters,
         Function<Broker, CompletionStage<?>> refresh,
-        OtherQueues otherQueues) {
-
-    /** Learns of a message that the reader of another queue has found before it was announced. */
-    @FunctionalInterface
-    interface OtherQueues {
-        void expect(QueueName queue, Broker broker, long position);
-    }
-}
+        OtherQueues otherQueues,
+        SharedEntries sharedEntries) {}

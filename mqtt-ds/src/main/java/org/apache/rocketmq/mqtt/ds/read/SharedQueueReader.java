@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -21,8 +21,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
-import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
-import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.read.QueueReader.ReadResult;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
@@ -39,6 +37,9 @@ final class SharedQueueReader implements SharedQueue {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedQueueReader.class);
     private static final int MAX_MESSAGES_PER_PULL = 256;
+
+    /** Entries that are left out cost a second look at the broker's index. */
+    private static final int MAX_SHARED_MESSAGES = 1_024;
 
     /** Fewer announced messages cost as little to pull. */
     private static final int FEWEST_TO_CONFIRM = 3;
@@ -61,6 +62,10 @@ final class SharedQueueReader implements SharedQueue {
     private final QueueWindow window;
     private final CatchUpReader catchUp;
     private final AtomicInteger readsWithMessages = new AtomicInteger();
+
+    /** Log position. Unlike the monitor, it leaves out what other readers have found. */
+    private final AtomicLong latestAnnounced = new AtomicLong(-1);
+
     private volatile boolean closed;
     private volatile boolean hadArrival; // since the last sweep
     private volatile boolean checking; // pulls are not held: the queue may well be empty
@@ -71,6 +76,9 @@ final class SharedQueueReader implements SharedQueue {
     private int emptyPulls;
     /** The log positions were not enough, or did not come: a broker tells them on other threads than it pulls on. */
     private boolean needsMessages;
+
+    /** The next entries are probably in many other queues, too. */
+    private boolean sharesEntries;
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
@@ -134,6 +142,7 @@ final class SharedQueueReader implements SharedQueue {
     /** False if the reader is closed. For the parameters see {@link ArrivalListener}. */
     boolean onArrival(long position, @Nullable Content content) {
         hadArrival = true;
+        latestAnnounced.accumulateAndGet(position, Math::max);
         if (loop == null) {
             loop = context.loops().current();
         }
@@ -307,10 +316,30 @@ final class SharedQueueReader implements SharedQueue {
         if (!needsMessages && window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
             needsMessages = true; // until the positions are there
             confirmAnnounced(mine);
+        } else if (sharesEntries) {
+            sharesEntries = false; // until the entries are there
+            pullShared(mine);
         } else {
             needsMessages = false;
             pullMessages(mine);
         }
+    }
+
+    private void pullShared(PullMonitor.Pull mine) {
+        long offset = window.end();
+        CompletionStage<PullResponse> pull =
+                reader.pullShared(context.sharedEntries(), offset, () -> !closed && monitor.isCurrent(mine));
+        decode(mine, offset, pull, MAX_SHARED_MESSAGES, result -> {
+            if (!isStartValid() || result.messages().isEmpty()) {
+                step();
+            } else {
+                failures = 0;
+                emptyPulls = 0;
+                needsMessages = false;
+                context.meters().shared.add(result.messages().size());
+                append(result);
+            }
+        });
     }
 
     /** The messages are in memory, so the broker only has to tell their order, and that there are no others. */
@@ -346,13 +375,27 @@ final class SharedQueueReader implements SharedQueue {
         boolean holds = !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
         long holdMillis = holds ? context.holdMillis() : 0;
         long offset = window.end();
-        reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis).whenComplete((response, fault) -> {
+        decode(
+                mine,
+                offset,
+                reader.pull(offset, MAX_MESSAGES_PER_PULL, holdMillis),
+                MAX_MESSAGES_PER_PULL,
+                this::handle);
+    }
+
+    private void decode(
+            PullMonitor.Pull mine,
+            long offset,
+            CompletionStage<PullResponse> pull,
+            int max,
+            Consumer<ReadResult> then) {
+        pull.whenComplete((response, fault) -> {
             if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
                 CompletionStage<PullResponse> pulled = fault == null
                         ? CompletableFuture.completedStage(response)
                         : CompletableFuture.failedStage(fault);
-                pulled.thenCompose(each -> reader.decode(each, offset, MAX_MESSAGES_PER_PULL, window::announced))
-                        .whenComplete((result, failure) -> onStepDone(() -> handle(result), failure));
+                pulled.thenCompose(each -> reader.decode(each, offset, max, window::announced))
+                        .whenComplete((result, failure) -> onStepDone(() -> then.accept(result), failure));
             }
         });
     }
@@ -406,7 +449,13 @@ final class SharedQueueReader implements SharedQueue {
             throw new IllegalStateException("a pull response with outcome FOUND has no messages");
         }
         tellOtherQueues(result);
-        append(messages, result.isAtEnd());
+        append(result);
+    }
+
+    private void append(ReadResult result) {
+        // Later, the other queues have the messages in memory, and would stop to read them.
+        sharesEntries = window.isCatchingUp() && result.isBeforeSharedEntries();
+        append(result.messages(), result.isAtEnd());
     }
 
     private void append(List<StoredMessage> messages, boolean isAtEnd) {
@@ -439,34 +488,17 @@ final class SharedQueueReader implements SharedQueue {
         }
     }
 
-    /**
-     * A pull can be faster than the announcement. A session must not get later messages of this queue before it knows that
-     * its other queues have this entry, too, or an {@link EarlierMessage}.
-     */
     private void tellOtherQueues(ReadResult result) {
-        long announced = monitor.latest();
-        Map<String, Long> latest = new HashMap<>();
-        for (int i = 0; i < result.messages().size(); i++) {
-            StoredMessage entry = result.messages().get(i);
-            for (EarlierMessage earlier :
-                    EarlierMessage.namedBy(result.response().messages().get(i))) {
-                if (earlier.broker().equals(broker())
-                        && !reader.queue().broker().isOfEarlierGeneration(earlier.position())) {
-                    latest.merge(earlier.queue().value(), earlier.position(), Math::max);
-                }
-            }
-            if (result.unannounced().contains(i) || (entry.isDeliverable() && entry.commitLogOffset() > announced)) {
-                MessageCodec.indexedQueues(result.response().messages().get(i))
-                        .forEach(name -> latest.merge(name, entry.commitLogOffset(), Math::max));
-            }
-        }
-        latest.remove(name().value());
-        latest.forEach((name, position) -> {
-            QueueName other = MessageCodec.queueName(name);
-            if (other != null) {
-                context.otherQueues().expect(other, reader.queue().broker(), position);
-            }
-        });
+        long announced = latestAnnounced.get();
+        List<StoredMessage> entries = result.messages();
+        context.otherQueues()
+                .tellOf(
+                        result.response().messages().subList(0, entries.size()),
+                        i -> result.unannounced().contains(i)
+                                || (entries.get(i).isDeliverable()
+                                        && entries.get(i).commitLogOffset() > announced),
+                        reader.queue().broker(),
+                        name());
     }
 
     /** The messages at the offset have expired, or the queue now ends before it because the broker lost messages. */

@@ -84,7 +84,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 memory,
                 lmqMeters,
                 cluster.commitLogs()::refreshMark,
-                this::expect);
+                this::expect,
+                new SharedEntries(cluster.calls(), this::expect));
         for (Source source : Source.values()) {
             arrivals.put(
                     source,

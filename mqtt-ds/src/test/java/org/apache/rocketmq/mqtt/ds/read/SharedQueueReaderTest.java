@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.io.ByteArrayOutputStream;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -39,11 +34,8 @@ import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
-import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetResponseHeader;
 import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
-import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,7 +88,8 @@ final class SharedQueueReaderTest {
                         new QueueWindow.Memory(1_000_000),
                         lmqMeters,
                         cluster.commitLogs()::refresh,
-                        (queue, at, position) -> {}));
+                        (queue, at, position) -> {},
+                        new SharedEntries(cluster.calls(), (queue, at, position) -> {})));
     }
 
     @AfterEach
@@ -187,18 +180,12 @@ final class SharedQueueReaderTest {
         List.of(99_100L, 99_200L, 99_300L).forEach(position -> reader.onArrival(position, content));
     }
 
-    private RemotingCommand positions(long... commitLogOffsets) {
-        QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
-        body.setMaxQueueIndex(queue.size());
-        body.setQueueData(new ArrayList<>());
-        for (long each : commitLogOffsets) {
-            ConsumeQueueData entry = new ConsumeQueueData();
-            entry.setPhysicOffset(each);
-            body.getQueueData().add(entry);
-        }
-        RemotingCommand answer = ScriptedServer.code(ResponseCode.SUCCESS, "");
-        answer.setBody(body.encode());
-        return answer;
+    private RemotingCommand positions(Long... commitLogOffsets) {
+        return scripted().positions(List.of(commitLogOffsets));
+    }
+
+    private ScriptedQueue scripted() {
+        return new ScriptedQueue(queue, firstKept, List.of(QUEUE.value()));
     }
 
     @Test
@@ -319,51 +306,11 @@ final class SharedQueueReaderTest {
 
     /** @return null to hold the pull for ever */
     private @Nullable RemotingCommand pulled(RemotingCommand request) {
-        try {
-            PullMessageRequestHeader asked = request.decodeCommandCustomHeader(PullMessageRequestHeader.class);
-            List<Long> now = queue;
-            int from = Math.toIntExact(asked.getQueueOffset());
-            pulledFrom = from;
-            if (from == now.size() && holds && asked.getSuspendTimeoutMillis() > 0) {
-                return null;
-            }
-            int to = Math.min(now.size(), from + asked.getMaxMsgNums());
-            RemotingCommand answer = RemotingCommand.createResponseCommand(PullMessageResponseHeader.class);
-            PullMessageResponseHeader header = (PullMessageResponseHeader) answer.readCustomHeader();
-            header.setMinOffset(firstKept);
-            header.setMaxOffset((long) now.size());
-            header.setSuggestWhichBrokerId(0L);
-            if (from < firstKept) {
-                answer.setCode(ResponseCode.PULL_OFFSET_MOVED);
-                header.setNextBeginOffset(firstKept);
-            } else if (from > now.size()) {
-                answer.setCode(ResponseCode.PULL_OFFSET_MOVED);
-                header.setNextBeginOffset((long) now.size());
-            } else {
-                answer.setCode(from == to ? ResponseCode.PULL_NOT_FOUND : ResponseCode.SUCCESS);
-                header.setNextBeginOffset((long) to);
-                ByteArrayOutputStream body = new ByteArrayOutputStream();
-                for (int i = from; i < to; i++) {
-                    body.write(stored(i, now.get(i)));
-                }
-                answer.setBody(body.toByteArray());
-            }
-            return answer;
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static byte[] stored(long offset, long commitLogOffset) throws Exception {
-        MessageExt message = new MessageExt();
-        message.setTopic("t");
-        message.setBody(new byte[] {1});
-        message.setQueueOffset(offset);
-        message.setCommitLogOffset(commitLogOffset);
-        message.putUserProperty("INNER_MULTI_DISPATCH", QUEUE.value());
-        message.setBornHost(new InetSocketAddress("127.0.0.1", 1));
-        message.setStoreHost(new InetSocketAddress("127.0.0.1", 1));
-        return MessageDecoder.encode(message, false);
+        PullMessageRequestHeader asked = ScriptedQueue.askedBy(request);
+        ScriptedQueue now = scripted();
+        pulledFrom = asked.getQueueOffset();
+        boolean isAtEnd = asked.getQueueOffset() == now.entries().size();
+        return isAtEnd && holds && asked.getSuspendTimeoutMillis() > 0 ? null : now.pulled(asked);
     }
 
     private static <T> T done(CompletionStage<T> stage) throws Exception {

@@ -128,7 +128,8 @@ final class SubscribedQueueTest {
                         new QueueWindow.Memory(1),
                         meters,
                         asked -> CompletableFuture.completedStage(null),
-                        (queue, broker, position) -> {}));
+                        (queue, broker, position) -> {},
+                        new SharedEntries(Brokers.silent(), (queue, broker, position) -> {})));
     }
 
     private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {
