@@ -100,6 +100,19 @@ final class ConsoleTest {
     }
 
     @Test
+    void showsNothingOfTheFormerClientOnThePageOfAnother() throws Exception {
+        show("#/client?id=pump%2F1");
+        browser.await("dd", "192.0.2.1");
+
+        show("#/client?id=unknown");
+
+        browser.await("[role=status]", "unknown");
+        assertThat(browser.run("return document.querySelectorAll('main dd, main .actions').length")
+                        .getAsInt())
+                .isZero();
+    }
+
+    @Test
     void leadsToATopicAtOnce() throws Exception {
         show("#/overview");
         browser.type("[type=search]", "plant/4/limits\uE007");

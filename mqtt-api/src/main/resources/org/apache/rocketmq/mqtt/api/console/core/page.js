@@ -40,9 +40,9 @@ export function startPages(views, actions) {
 /** @param {Record<string, View>} views */
 async function open(views) {
   const { name, params } = currentRoute();
-  const isSame = page.name === name;
-  Object.assign(page, { name, params, view: views[name], data: isSame ? page.data : undefined, problem: undefined });
-  if (!isSame) scrollTo(0, 0);
+  // Data belongs to an address: with other parameters, its buttons would act on the wrong client or topic.
+  Object.assign(page, { name, params, view: views[name], data: undefined, problem: undefined });
+  scrollTo(0, 0);
   forgetRequests();
   draw();
   await reload();

@@ -18,7 +18,6 @@ export const traces = {
   every: 2000,
   title: ({ name }) => (name ? t('traces.one', { name }) : t('nav.traces')),
   load: ({ name, after }, signal) => (name ? call('trace', { name, after, limit: 200 }, { signal }) : call('traces', {}, { signal })),
-  // While another trace is loading, the former data is still here.
   render: (data, params) => (data.trace ? steps(data, params) : all(data, params)),
 };
 
