@@ -11,8 +11,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,11 @@ import org.slf4j.LoggerFactory;
 public final class Tokens {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tokens.class);
+
+    /** Includes the no-break spaces of text that was copied from a web page. */
+    private static final Pattern BLANK = Pattern.compile("\\h");
+
+    private static final Pattern COMMENT = Pattern.compile("(^| )#.*", Pattern.DOTALL);
 
     private final Path file;
     private final Map<String, Caller> configured = new HashMap<>();
@@ -78,27 +86,27 @@ public final class Tokens {
         }
     }
 
+    /** Tokens are ASCII, so comments may be in any encoding. */
     private String read() throws IOException {
-        return Files.exists(file) ? Files.readString(file) : "";
+        return Files.exists(file) ? FileText.ofAscii(Files.readAllBytes(file)) : "";
     }
 
     private void use(List<String> lines) {
         Map<String, Token> read = new HashMap<>();
         for (int i = 0; i < lines.size(); i++) {
-            if (isToken(lines.get(i))) {
-                try {
-                    Token token = Token.parse(lines.get(i));
-                    read.put(token.hash(), token);
-                } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
-                }
+            try {
+                tokenIn(lines.get(i)).ifPresent(token -> read.put(token.hash(), token));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("line " + (i + 1) + ": " + e.getMessage(), e);
             }
         }
         byHash = Map.copyOf(read);
     }
 
-    private static boolean isToken(String line) {
-        return !line.isBlank() && !line.startsWith("#");
+    /** Returns nothing for a line with only blanks or a comment. */
+    private static Optional<Token> tokenIn(String line) {
+        String words = COMMENT.matcher(BLANK.matcher(line).replaceAll(" ")).replaceFirst("");
+        return words.isBlank() ? Optional.empty() : Optional.of(Token.parse(words));
     }
 
     /** Adds a token or replaces the one with its name. */
@@ -116,7 +124,7 @@ public final class Tokens {
         try {
             List<String> lines = new ArrayList<>(read().lines().toList());
             boolean existed = lines.removeIf(
-                    line -> isToken(line) && Token.parse(line).name().equals(name));
+                    line -> tokenIn(line).filter(old -> old.name().equals(name)).isPresent());
             if (token != null) {
                 lines.add(token.line());
             }
