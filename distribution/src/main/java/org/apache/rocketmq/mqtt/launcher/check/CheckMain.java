@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.check;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -41,10 +43,26 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         settings.warnings().forEach(out::println);
+        if (!settings.acl().file().map(file -> checkRules(file, out)).orElse(true)) {
+            return CONFIGURATION;
+        }
         return switch (ClusterCheck.run(settings.store(), settings.nameServerSetting(), out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;
         };
+    }
+
+    /** Prints the errors or warnings, and returns whether a gateway would start with the rules. */
+    private static boolean checkRules(Path file, PrintStream out) {
+        try {
+            RuleAuthorizer.check(file).warningTexts().forEach(out::println);
+            return true;
+        } catch (IOException e) {
+            out.println(file + ": cannot be read: " + e);
+        } catch (IllegalArgumentException e) {
+            out.println(e.getMessage());
+        }
+        return false;
     }
 }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -21,11 +24,13 @@ public final class RuleAuthorizer implements Authorizer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RuleAuthorizer.class);
 
+    private static final int MAX_LOGGED_WARNINGS = 20;
+
     private final Path file;
     private final boolean allowByDefault;
-    private final WatchedFiles<RuleSet> rules;
+    private final WatchedFiles<RuleFile> rules;
 
-    private RuleAuthorizer(Path file, boolean allowByDefault, WatchedFiles<RuleSet> rules) {
+    private RuleAuthorizer(Path file, boolean allowByDefault, WatchedFiles<RuleFile> rules) {
         this.file = file;
         this.allowByDefault = allowByDefault;
         this.rules = rules;
@@ -36,13 +41,37 @@ public final class RuleAuthorizer implements Authorizer {
      * @throws GatewayException FATAL if the file cannot be read or has errors; the message names all of them
      */
     public static RuleAuthorizer open(Path file, boolean allowByDefault, Meters meters) {
-        WatchedFiles<RuleSet> rules = WatchedFiles.open(
+        WatchedFiles<RuleFile> rules = WatchedFiles.open(
                 file,
-                content -> new RuleSet(RuleFile.read(file, content)),
+                content -> load(file, content),
                 meters.counter("mqtt_acl_reloads", "result", "done"),
                 meters.counter("mqtt_acl_reloads", "result", "refused"));
-        meters.gauge("mqtt_acl_rules", () -> rules.current().size);
+        meters.gauge("mqtt_acl_rules", () -> rules.current().rules().size);
         return new RuleAuthorizer(file, allowByDefault, rules);
+    }
+
+    private static RuleFile load(Path file, byte[] content) {
+        RuleFile read = RuleFile.read(file, content);
+        List<String> warnings = read.listing().warningTexts();
+        warnings.stream().limit(MAX_LOGGED_WARNINGS).forEach(warning -> LOG.warn("{}", warning));
+        if (warnings.size() > MAX_LOGGED_WARNINGS) {
+            LOG.warn("{}: {} warnings in all; mqtt.sh check shows them", file, warnings.size());
+        }
+        return read;
+    }
+
+    /**
+     * Reads a file without using its rules.
+     *
+     * @throws IllegalArgumentException if the file has errors; the message names them
+     */
+    public static RuleListing check(Path file) throws IOException {
+        return RuleFile.read(file, Files.readAllBytes(file)).listing();
+    }
+
+    /** The rules that are in use, and the warnings about them. */
+    public RuleListing listing() {
+        return rules.current().listing();
     }
 
     /** Loads the file if it has changed. Called by one thread every {@link WatchedFiles#CHECK_INTERVAL}. */
@@ -63,7 +92,7 @@ public final class RuleAuthorizer implements Authorizer {
     /** Only a rule with a topic allows it, because rules for all topics were often written for other reasons. */
     @Override
     public boolean maySeeClients(Person client, TopicFilter filter, Qos qos) {
-        Rule rule = rules.current().firstMatch(new AccessRequest.Subscribe(client, filter, qos));
+        Rule rule = rules.current().rules().firstMatch(new AccessRequest.Subscribe(client, filter, qos));
         return rule != null && rule.allows() && (rule.topic() != null || rule.filter() != null);
     }
 
@@ -73,7 +102,7 @@ public final class RuleAuthorizer implements Authorizer {
         AccessRequest request = isFilter
                 ? new AccessRequest.Subscribe(person, new TopicFilter(topic), qos)
                 : new AccessRequest.Publish(person, new TopicName(topic), qos, action.equals("retain"));
-        Rule rule = rules.current().firstMatch(request);
+        Rule rule = rules.current().rules().firstMatch(request);
         boolean isAllowed = rule == null ? allowByDefault : rule.allows();
         return isAllowed ? "" : nameOf(rule) + (rule == null ? "" : ": " + rule.text());
     }
@@ -83,7 +112,7 @@ public final class RuleAuthorizer implements Authorizer {
     }
 
     private boolean isAllowed(AccessRequest request) {
-        Rule rule = rules.current().firstMatch(request);
+        Rule rule = rules.current().rules().firstMatch(request);
         boolean allowed = rule == null ? allowByDefault : rule.allows();
         if (!allowed) {
             LOG.debug("client={} denied by {}", request.person.client(), nameOf(rule));

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.access.RuleListing.Line;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -171,5 +172,23 @@ final class RuleAuthorizerTest {
         assertThat(open("deny subscribe topic=$SYS/brokers/x/#\nallow subscribe topic=$SYS/#\n")
                         .maySeeClients(WHO, all, Qos.AT_MOST_ONCE))
                 .isFalse();
+    }
+
+    @Test
+    void keepsWarningsWithTheRulesInUseAndAllowsOnlyTheLiteralText() throws IOException {
+        RuleAuthorizer rules = open("\nallow publish topic=d/${clientid}\n");
+
+        assertThat(mayPublish(rules, "d/pump-1")).isFalse();
+        assertThat(mayPublish(rules, "d/${clientid}")).isTrue();
+        assertThat(rules.listing().rules()).containsExactly(new Line(2, "allow publish topic=d/${clientid}"));
+        assertThat(rules.listing().warnings())
+                .containsExactly(
+                        new Line(
+                                2,
+                                "topic=d/${clientid}: the placeholder is taken literally (expected: %c for the client id, %u for the user)"));
+
+        Files.writeString(file, "allow publish topic=d/%c\n");
+        reloadTwice(rules);
+        assertThat(rules.listing().warnings()).isEmpty();
     }
 }

@@ -6,16 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
+import org.apache.rocketmq.mqtt.cs.access.RuleListing.Line;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RuleFileTest {
 
     private static final Path FILE = Path.of("acl.conf");
 
-    private static List<Rule> parse(String text) {
+    private static RuleFile parse(String text) {
         return RuleFile.read(FILE, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -27,15 +28,16 @@ final class RuleFileTest {
 
     @Test
     void readsRulesBetweenCommentsAndBlankLines() {
-        List<Rule> rules = parse(
+        RuleFile read = parse(
                 "\uFEFF# who may what\n\n  allow publish  user=s1 topic=a/# # all of it\r\n#deny both\ndeny both\n");
-        assertThat(rules).extracting(Rule::line).containsExactly(3, 5);
-        assertThat(rules).extracting(Rule::allows).containsExactly(true, false);
+        assertThat(read.listing().rules())
+                .containsExactly(new Line(3, "allow publish  user=s1 topic=a/# # all of it"), new Line(5, "deny both"));
+        assertThat(read.rules().size).isEqualTo(2);
     }
 
     @Test
     void anEmptyFileHasNoRules() {
-        assertThat(parse("")).isEmpty();
+        assertThat(parse("").listing().rules()).isEmpty();
     }
 
     @Test
@@ -93,14 +95,67 @@ final class RuleFileTest {
     void readsFilesOfOtherEditors() {
         String rule = "deny\u00A0publish user=x\u00A0topic=a/#\r\n";
 
-        List<Rule> read = RuleFile.read(FILE, ("\uFEFF" + rule).getBytes(StandardCharsets.UTF_16LE));
+        RuleFile read = RuleFile.read(FILE, ("\uFEFF" + rule).getBytes(StandardCharsets.UTF_16LE));
 
-        assertThat(read).usingRecursiveComparison().isEqualTo(parse("deny publish user=x topic=a/#"));
+        assertThat(read.rules())
+                .usingRecursiveComparison()
+                .isEqualTo(parse("deny publish user=x topic=a/#").rules());
     }
 
     @Test
     void refusesInvalidUtf8() {
         assertThatThrownBy(() -> RuleFile.read(FILE, new byte[] {'d', (byte) 0xC3}))
                 .hasMessage("acl.conf:1: not UTF-8 (expected: text in UTF-8)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ' ',
+            quoteCharacter = '"',
+            value = {
+                "topic=d/${clientid}/# placeholder",
+                "filter=d/${UserName} placeholder",
+                "topic=d/${{clientid}} placeholder",
+                "topic=d/{client_id} placeholder",
+                "topic=d/$CLIENTID placeholder",
+                "client=%u placeholder",
+                "client=${username}-* placeholder",
+                "user=a,b list",
+                "client=a|b list",
+                "topic=a/b,c/# list",
+                "user=a\uFF0Cb list",
+                "user=\u201Coffice\u201D quotes",
+                "user=\u201Eoffice\u201C quotes",
+                "topic='a/b' quotes",
+                "topic=secret/* pattern",
+                "topic=secret* pattern",
+                "user=# pattern",
+                "user=all pattern",
+                "client=^dev.* pattern",
+                "user=!root first",
+                "user=off\u200Bice invisible",
+                "topic=a/\uFF03 full-width",
+                "topic=$queue/a groups",
+                "topic=$sys/# case"
+            })
+    void warnsAboutTextThatIsTakenLiterally(String word, String cause) {
+        assertThat(parse("# rules\ndeny subscribe " + word).listing().warningTexts())
+                .singleElement()
+                .asString()
+                .startsWith("acl.conf:2: " + word + ": ")
+                .contains(cause, "taken literally");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "user=sensor-* client=* topic=d/%c/+/%u/100%%/#",
+                "user=CN=pump,O=plant topic=$SYS/brokers/#",
+                "user=O\u2019Brien \"topic=my place/#\" # not a, b or ${c}",
+                "user=\"\" client=org.example.* address=10.0.0.0/8 qos<=1",
+                "user=a+b@example.org topic=\u5DE5\u5382/#"
+            })
+    void doesNotWarnAboutOrdinaryRules(String conditions) {
+        assertThat(parse("allow both " + conditions).listing().warnings()).isEmpty();
     }
 }

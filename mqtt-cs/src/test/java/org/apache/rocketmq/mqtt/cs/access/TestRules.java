@@ -20,7 +20,7 @@ final class TestRules {
 
     static TestRules of(String... lines) {
         byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
-        return new TestRules(new RuleSet(RuleFile.read(Path.of("acl.conf"), text)));
+        return new TestRules(RuleFile.read(Path.of("acl.conf"), text).rules());
     }
 
     static Person person(String user, String client, String address) {

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CheckRulesTest {
+
+    @TempDir
+    private Path folder;
+
+    private CheckOutput check(String rules) throws IOException {
+        Path file = Files.writeString(folder.resolve("acl.conf"), rules);
+        int closedPort;
+        try (ServerSocket socket = new ServerSocket(0)) {
+            closedPort = socket.getLocalPort();
+        }
+        return CheckOutput.of("127.0.0.1:" + closedPort, Map.of("MQTT_ACL_FILE", file.toString()));
+    }
+
+    @Test
+    void showsWarningsAndGoesOn() throws IOException {
+        CheckOutput output = check("deny both user=a,b\n");
+
+        assertThat(output.text()).contains("acl.conf:1: user=a,b: the list is taken literally");
+        assertThat(output.status()).as("no name server").isEqualTo(4);
+    }
+
+    @Test
+    void endsAtRulesThatWouldStopAGateway() throws IOException {
+        CheckOutput output = check("\ndeny all\n");
+
+        assertThat(output.text()).contains("acl.conf:2: all (expected: publish, subscribe or both)");
+        assertThat(output.status()).isEqualTo(2);
+    }
+}
