@@ -2,18 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -27,11 +23,18 @@ import org.apache.rocketmq.mqtt.ds.format.Reference;
 /**
  * Finds messages by id: the parent topic, a dot, and the unique key. Brokers keep an index of unique keys within each
  * topic. Any thread.
+ *
+ * @param dispatchTopic has the copies and references by which messages of backend services enter light queues
  */
-public record MessageFinder(Cluster cluster, ParentTopics parents) implements MessageArchive {
+public record MessageFinder(Cluster cluster, ParentTopics parents, String dispatchTopic) implements MessageArchive {
 
     /** The key in {@link Reference#idOfPart}. */
     private static final Pattern PART = Pattern.compile("([0-9a-fA-F]{32})-([0-9]{1,2})");
+
+    /** With the default of the key {@code dispatchTopic}. */
+    public MessageFinder(Cluster cluster, ParentTopics parents) {
+        this(cluster, parents, "MQTT_DISPATCH");
+    }
 
     @Override
     public String idOf(TopicName topic, String key) {
@@ -99,6 +102,13 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
     private CompletionStage<Optional<Found>> read(Broker broker, long position) {
         return cluster.calls().messageAt(broker, position).thenCompose(stored -> {
             Optional<Found> found = stored.flatMap(each -> found(each, broker, position));
+            if (found.isPresent()
+                    && !found.get().isFromGateway()
+                    && found.get().queues().isEmpty()) {
+                return new DispatchSearch(cluster, dispatchTopic, broker, stored.orElseThrow(), found.get())
+                        .run()
+                        .thenApply(Optional::of);
+            }
             String reference = stored.map(Reference::idIn).orElse(null);
             return found.isEmpty() || reference == null
                     ? CompletableFuture.completedStage(found)
@@ -123,7 +133,7 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
                                     broker.name(),
                                     position + number,
                                     addedAt,
-                                    queuesOf(reference, number),
+                                    QueueEntries.queuesOf(reference, number),
                                     true)));
         });
     }
@@ -153,16 +163,8 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
                 original.broker(),
                 position + number,
                 original.storedAtMillis(),
-                queuesOf(reference, number),
+                QueueEntries.queuesOf(reference, number),
                 true);
-    }
-
-    private static Set<QueueName> queuesOf(Reference reference, int number) {
-        return reference.queues().keySet().stream()
-                .filter(name -> reference.includes(name, number))
-                .map(MessageCodec::queueName)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
     }
 
     private Optional<Found> found(MessageExt stored, Broker broker, long position) {
@@ -171,16 +173,12 @@ public record MessageFinder(Cluster cluster, ParentTopics parents) implements Me
         if (message == null) {
             return Optional.empty();
         }
-        Set<QueueName> queues = MessageCodec.indexedQueues(stored).stream()
-                .map(MessageCodec::queueName)
-                .filter(Objects::nonNull)
-                .collect(Collectors.toSet());
         return Optional.of(new Found(
                 message,
                 broker.name(),
                 position,
                 stored.getStoreTimestamp(),
-                queues,
+                QueueEntries.queuesOf(stored),
                 MessageCodec.isFromGateway(stored)));
     }
 }

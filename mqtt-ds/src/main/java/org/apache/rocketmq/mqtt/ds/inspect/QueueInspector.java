@@ -8,10 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
@@ -21,14 +19,10 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
-import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
-import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
-import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the messages in light queues. Offsets have no gaps, so the number of entries is the difference of two. An entry
@@ -268,7 +262,7 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
         return queue.pull(from, (int) (end - from), 0).thenCompose(pulled -> {
             CompletionStage<Void> added = CompletableFuture.completedStage(null);
             for (MessageExt stored : pulled.messages()) {
-                added = added.thenCombine(entriesOf(queue, stored), (done, entries) -> {
+                added = added.thenCombine(QueueEntries.read(cluster.calls(), queue, stored), (done, entries) -> {
                     found.addAll(entries);
                     return null;
                 });
@@ -280,44 +274,6 @@ public record QueueInspector(Cluster cluster, BucketUse buckets) implements Stor
                 return read(queue, pulled.next() > from ? pulled.next() : end, end, found, hasAll);
             });
         });
-    }
-
-    /** The message itself, or those of the queue that it refers to. */
-    private CompletionStage<List<Entry>> entriesOf(LightQueue queue, MessageExt stored) {
-        if (!queue.has(stored)) {
-            return CompletableFuture.completedStage(List.of());
-        }
-        long position = queue.broker().positionOf(stored.getCommitLogOffset());
-        Reference reference = Reference.decode(stored);
-        if (reference == null) {
-            return CompletableFuture.completedStage(
-                    entryOf(queue, stored, null, position).toList());
-        }
-        List<Integer> numbers = reference.numbersIn(queue.name());
-        return new ReferencedMessages(cluster.calls(), queue.broker())
-                .read(numbers.stream().map(reference.targets()::get).toList())
-                .thenApply(read -> numbers.stream()
-                        .flatMap(number -> entryOf(
-                                queue,
-                                ReferencedMessages.messageOf(reference, number, read),
-                                reference.targets().get(number).service() == null ? null : reference.idOfPart(number),
-                                position + number))
-                        .toList());
-    }
-
-    /** @param id null if the id of the message itself leads to this entry */
-    private static Stream<Entry> entryOf(
-            LightQueue queue, @Nullable MessageExt stored, @Nullable String id, long position) {
-        Message message = stored == null || MessageCodec.isCopy(stored) ? null : MessageCodec.decode(stored);
-        return stored == null || message == null
-                ? Stream.empty()
-                : Stream.of(new Entry(
-                        id != null ? id : MessageCodec.idOf(stored.getTopic(), stored.getProperties()),
-                        message,
-                        queue.broker().name(),
-                        stored.getStoreTimestamp(),
-                        stored.getUserProperty(MessageProperties.DEAD_REASON),
-                        position));
     }
 
     private static void leaveOutOldest(List<Entry> found) {

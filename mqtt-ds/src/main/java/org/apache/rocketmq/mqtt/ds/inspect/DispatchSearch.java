@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.inspect;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows a message of a backend service to the copy or the reference that has added it to light queues (ADR 004). A
+ * copy has a key that names the message. A reference has the key of its first message, which is in the same block of the
+ * consume queue, so at most 32 keys are tried for each reader. Any thread.
+ *
+ * @param broker has the service's message
+ * @param original the same message as {@code stored}
+ */
+record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, MessageExt stored, Found original) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DispatchSearch.class);
+
+    // These values and the keys are stored data: QueueDispatcher writes them.
+    private static final int BLOCK_SIZE = 32;
+    private static final String OF_CLIENTS = "peers";
+    private static final String OF_FILTERS = "routed";
+
+    /** The original if no light queue has the message, or a broker that may know does not answer. */
+    CompletionStage<Found> run() {
+        // A message to one client may also match filters of others, and is then added twice.
+        CompletionStage<Optional<Found>> direct = mayAddressClient() ? addedBy(OF_CLIENTS) : none();
+        return orElse(direct, () -> addedBy(OF_FILTERS))
+                .thenApply(found -> found.orElse(original))
+                .exceptionally(fault -> {
+                    LOG.debug(
+                            "msgId={} cannot be followed to its light queues: {}", stored.getMsgId(), fault.toString());
+                    return original;
+                });
+    }
+
+    private boolean mayAddressClient() {
+        TopicName topic = MessageCodec.topicOf(stored);
+        return (topic != null && topic.value().contains("/p2p/"))
+                || MessageCodec.queueNames(stored).stream().anyMatch(MessageCodec::isDirectQueue);
+    }
+
+    private CompletionStage<Optional<Found>> addedBy(String reader) {
+        if (cluster.routes().isCompacted(stored.getTopic())
+                || broker.capabilities().hasTieredStorage()) {
+            return atAnyBroker(keyOf(
+                    reader,
+                    stored.getTopic()
+                            + '/'
+                            + stored.getQueueId()
+                            + '/'
+                            + stored.getQueueOffset()
+                            + '/'
+                            + stored.getStoreTimestamp()));
+        }
+        return orElse(atAnyBroker(keyOf(reader, Long.toString(original.position()))), () -> inEarlierReference(reader));
+    }
+
+    private String keyOf(String reader, String message) {
+        return MessageCodec.uniqueKeyOf("feed-" + reader + '-' + message + '-' + broker.name());
+    }
+
+    /** A copy is at the broker of its MQTT topic, which is often that of the original. */
+    private CompletionStage<Optional<Found>> atAnyBroker(String key) {
+        CompletionStage<Optional<Found>> found = at(broker, key);
+        for (Broker other : cluster.answering()) {
+            if (other != broker) {
+                found = orElse(found, () -> at(other, key));
+            }
+        }
+        return found;
+    }
+
+    private CompletionStage<Optional<Found>> at(Broker holder, String key) {
+        return read(holder, key).thenApply(added -> added.flatMap(each -> seenThrough(holder, each)));
+    }
+
+    private CompletionStage<Optional<Found>> inEarlierReference(String reader) {
+        int earlier = (int) (stored.getQueueOffset() % BLOCK_SIZE);
+        if (earlier == 0) {
+            return none();
+        }
+        QueueAddress queue = new QueueAddress(broker, stored.getTopic(), stored.getQueueId());
+        return cluster.calls()
+                .logPositions(queue, stored.getQueueOffset() - earlier, earlier)
+                .thenCompose(block -> inLastReference(reader, block.positions()));
+    }
+
+    /** References do not overlap, so only the one that begins last can have the message. */
+    private CompletionStage<Optional<Found>> inLastReference(String reader, List<Long> positions) {
+        if (positions.isEmpty()) {
+            return none();
+        }
+        int last = positions.size() - 1;
+        return read(broker, keyOf(reader, Long.toString(positions.get(last))))
+                .thenCompose(added -> added.isPresent() && Reference.sizeOf(added.get()) > 0
+                        ? CompletableFuture.completedStage(seenThrough(broker, added.get()))
+                        : inLastReference(reader, positions.subList(0, last)));
+    }
+
+    private CompletionStage<Optional<MessageExt>> read(Broker holder, String key) {
+        KeyIndex index = cluster.calls().keys();
+        CompletionStage<Optional<Long>> search = holder.hasMaster()
+                ? index.find(holder, dispatchTopic, key)
+                : index.findAtSlave(holder, dispatchTopic, key);
+        return search.thenCompose(
+                position -> position.isEmpty() ? none() : cluster.calls().messageAt(holder, position.get()));
+    }
+
+    /** Empty for a reference that lacks the message. */
+    private Optional<Found> seenThrough(Broker holder, MessageExt added) {
+        Reference reference = Reference.decode(added);
+        int number = reference == null ? 0 : reference.numberOf(stored.getCommitLogOffset());
+        return number < 0
+                ? Optional.empty()
+                : Optional.of(new Found(
+                        original.message(),
+                        holder.name(),
+                        holder.positionOf(added.getCommitLogOffset()) + number,
+                        added.getStoreTimestamp(),
+                        reference == null ? QueueEntries.queuesOf(added) : QueueEntries.queuesOf(reference, number),
+                        true));
+    }
+
+    private static CompletionStage<Optional<Found>> orElse(
+            CompletionStage<Optional<Found>> first, Supplier<CompletionStage<Optional<Found>>> second) {
+        return first.thenCompose(found -> found.isPresent() ? first : second.get());
+    }
+
+    private static <T> CompletionStage<Optional<T>> none() {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
+}
