@@ -26,7 +26,10 @@ final class SystemTimes {
     private static final int MAX_ENTRIES = 1_000;
 
     /** A member that follows knows the clock of the leader from the last entry, which is some seconds old. */
-    private static final long TOLERANCE_MILLIS = 5_000;
+    private static final long FOLLOWER_TOLERANCE_MILLIS = 5_000;
+
+    /** The leader reads both clocks itself, so it also notices a restart or an election of a second. */
+    private static final long LEADER_TOLERANCE_MILLIS = 100;
 
     private final Path file;
     private final LongSupplier systemMillis;
@@ -63,7 +66,8 @@ final class SystemTimes {
     /** To be called often while this member leads. */
     synchronized void observe(long clockMillis) {
         pause();
-        record(clockMillis, clockMillis);
+        ahead.tailMap(clockMillis, false).clear(); // after a restart, the clock goes back to the last entry
+        record(clockMillis, clockMillis, LEADER_TOLERANCE_MILLIS);
     }
 
     /**
@@ -77,7 +81,7 @@ final class SystemTimes {
             observedUpTo = stateMillis;
         }
         if (hasCaughtUp && stateMillis > caughtUpAt) {
-            record(Math.min(observedUpTo + 1, stateMillis), stateMillis);
+            record(Math.min(observedUpTo + 1, stateMillis), stateMillis, FOLLOWER_TOLERANCE_MILLIS);
         }
         caughtUpAt = hasCaughtUp ? stateMillis : Long.MAX_VALUE;
     }
@@ -88,11 +92,11 @@ final class SystemTimes {
     }
 
     /** @param from time of the state from which a new difference applies */
-    private void record(long from, long clockMillis) {
+    private void record(long from, long clockMillis, long toleranceMillis) {
         observedUpTo = clockMillis;
         long now = systemMillis.getAsLong() - clockMillis;
         Map.Entry<Long, Long> last = ahead.lastEntry();
-        if (last != null && Math.abs(now - last.getValue()) <= TOLERANCE_MILLIS) {
+        if (last != null && Math.abs(now - last.getValue()) <= toleranceMillis) {
             return;
         }
         ahead.put(from, now);

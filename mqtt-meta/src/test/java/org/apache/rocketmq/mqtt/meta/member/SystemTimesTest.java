@@ -41,6 +41,27 @@ final class SystemTimesTest {
     }
 
     @Test
+    void noticesAQuickRestart() {
+        start().observe(HOUR);
+        systemMillis += 4_700;
+        SystemTimes times = start();
+        times.observe(HOUR + 10);
+
+        assertThat(times.of(HOUR)).isEqualTo(100 * HOUR);
+        assertThat(times.of(HOUR + 10)).isEqualTo(systemMillis);
+    }
+
+    @Test
+    void forgetsWhatItObservedAfterTheLastEntryOfAnEarlierRun() {
+        start().observe(HOUR + 500);
+        systemMillis += 2_000;
+        SystemTimes times = start();
+        times.observe(HOUR);
+
+        assertThat(times.of(HOUR + 600)).isEqualTo(systemMillis + 600);
+    }
+
+    @Test
     void usesTheEarliestKnownTimeForWhatHappenedBefore() {
         SystemTimes times = start();
         assertThat(times.of(5)).isEqualTo(5);
