@@ -69,10 +69,7 @@ record GatewayPages(
         List<String> lines = new ArrayList<>();
         dataServer.brokers().forEach(broker -> lines.add("broker " + broker));
         dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
-        dataServer
-                .findings()
-                .forEach(finding ->
-                        lines.add((finding.severity() == Severity.ADVICE ? "WARN " : "ERROR ") + finding.text()));
+        dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
         return lines;
     }
 }

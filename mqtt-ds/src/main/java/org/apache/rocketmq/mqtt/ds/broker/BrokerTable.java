@@ -53,7 +53,9 @@ final class BrokerTable {
                     LOG.debug("broker={} found", broker);
                 }
             } else if (!known.address().equals(master)) {
-                LOG.info("broker={} has moved to {}", known, master);
+                if (!known.address().isEmpty()) { // brokers of the last run have none yet
+                    LOG.info("broker={} has moved to {}", known, master);
+                }
                 known.moveTo(master);
             }
         });

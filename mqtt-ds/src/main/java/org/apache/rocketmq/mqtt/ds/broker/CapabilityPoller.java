@@ -10,7 +10,6 @@ import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
-import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.slf4j.Logger;
@@ -99,13 +98,8 @@ final class CapabilityPoller {
             LOG.info("broker={} version={}", master, now.version());
         }
         for (Finding finding : now.findings()) {
-            if (before.findings().contains(finding)) {
-                continue;
-            }
-            if (finding.severity() == Severity.ADVICE) {
-                LOG.warn("{}", finding);
-            } else {
-                LOG.error("{}", finding);
+            if (!before.findings().contains(finding)) {
+                LOG.atLevel(finding.level()).log("{}", finding);
             }
         }
         if (now.hasLightQueues() && !before.hasLightQueues()) {

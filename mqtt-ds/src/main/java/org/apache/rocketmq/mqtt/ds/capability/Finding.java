@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.capability;
 
 import java.util.List;
+import org.slf4j.event.Level;
 
 /**
  * A difference between a broker and what the gateway requires.
@@ -24,6 +25,9 @@ public record Finding(
 
     /** The setting for which {@link #text} adds a hint: it must not be changed without further steps. */
     static final String LIGHT_QUEUES = "enableLmq";
+
+    /** Off by default. That only costs some work, while other advice is about messages that may not arrive. */
+    static final String PROPERTY_FILTER = "enablePropertyFilter";
 
     /** Ordered from the most to the least severe. */
     public enum Severity {
@@ -48,6 +52,14 @@ public record Finding(
 
     public static boolean allowDelivery(List<Finding> findings) {
         return findings.stream().noneMatch(finding -> finding.severity() == Severity.NO_LIGHT_QUEUES);
+    }
+
+    /** How the log and the status page show this finding. */
+    public Level level() {
+        if (severity != Severity.ADVICE) {
+            return Level.ERROR;
+        }
+        return PROPERTY_FILTER.equals(key) ? Level.INFO : Level.WARN;
     }
 
     /**

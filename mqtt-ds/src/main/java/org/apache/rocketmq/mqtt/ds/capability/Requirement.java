@@ -186,7 +186,7 @@ public enum Requirement {
     }
 
     private static Optional<Finding> propertyFilter(BrokerFacts facts) {
-        String key = "enablePropertyFilter";
+        String key = Finding.PROPERTY_FILTER;
         String meaning = "the gateway also reads the messages that it wrote itself";
         return isSwitchedOff(facts, key) ? advice(facts, key, valueOf(facts, key), "true", meaning) : Optional.empty();
     }

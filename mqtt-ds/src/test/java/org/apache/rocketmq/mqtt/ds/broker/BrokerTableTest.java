@@ -3,14 +3,20 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class BrokerTableTest {
 
@@ -68,6 +74,29 @@ final class BrokerTableTest {
         assertThat(back.address()).isEqualTo(ADDRESS);
         assertThat(back.lastRunMark()).isEqualTo(1_000);
         assertThat(back.isSuspect()).isTrue();
+    }
+
+    @Test
+    void logsAMoveButNotTheFirstAddressOfABrokerOfTheLastRun() {
+        BrokerTable restored = restored();
+        Logger logger = (Logger) LoggerFactory.getLogger(BrokerTable.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Level before = logger.getLevel();
+        lines.list = new CopyOnWriteArrayList<>(); // other tests log there too
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.INFO);
+        try {
+            restored.learn(Map.of(NAME, Map.of(0L, "first:1")));
+            restored.learn(Map.of(NAME, Map.of(0L, "second:1")));
+        } finally {
+            logger.setLevel(before);
+            logger.detachAppender(lines);
+        }
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("first:1"))
+                .containsExactly("broker=broker-a@first:1 has moved to second:1");
     }
 
     @Test
