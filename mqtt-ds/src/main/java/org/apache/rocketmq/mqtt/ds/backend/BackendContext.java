@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 record BackendContext(
         Cluster cluster,
         TopicDirectory topics,
+        TopicDiscovery discovery,
         Bookmarks bookmarks,
         Scheduler scheduler,
         Executor owner,

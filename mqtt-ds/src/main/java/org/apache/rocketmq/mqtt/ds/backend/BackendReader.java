@@ -91,6 +91,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         this.context = new BackendContext(
                 cluster,
                 topics,
+                new TopicDiscovery(cluster.routes()::topics, owner),
                 bookmarks,
                 scheduler,
                 owner,

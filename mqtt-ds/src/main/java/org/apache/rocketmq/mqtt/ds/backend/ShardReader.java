@@ -253,19 +253,10 @@ final class ShardReader implements ShardAssignment {
         if (over || (!routed.isReadingAll() && !direct.isReadingAll())) {
             return;
         }
-        context.cluster()
-                .routes()
-                .topics()
-                .whenCompleteAsync(
-                        (topics, fault) -> {
-                            if (fault == null) {
-                                routed.onTopics(topics);
-                                direct.onTopics(topics);
-                            } else {
-                                LOG.warn("the name server does not list its topics: {}", fault.toString());
-                            }
-                        },
-                        context.owner());
+        context.discovery().request(topics -> {
+            routed.onTopics(topics);
+            direct.onTopics(topics);
+        });
     }
 
     void save() {

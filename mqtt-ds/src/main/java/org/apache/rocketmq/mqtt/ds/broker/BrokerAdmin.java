@@ -122,7 +122,9 @@ public final class BrokerAdmin {
 
     /** Where the log ends on the master and on the slave that is furthest. Fails if the master does not answer. */
     public CompletionStage<CommitLogEnds> ends(Broker broker) {
-        if (broker.capabilities().tellsLogEnd()) {
+        // The capabilities stay unknown while an overloaded broker does not tell its settings.
+        if (broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
+                || broker.capabilities().tellsLogEnd()) {
             return replication(broker)
                     .thenApply(status -> new CommitLogEnds(
                             status.getMasterCommitLogMaxOffset(),

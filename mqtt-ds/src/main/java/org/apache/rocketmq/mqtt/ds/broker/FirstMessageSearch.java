@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -13,6 +12,7 @@ import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
@@ -56,11 +56,14 @@ final class FirstMessageSearch {
         return nameServer
                 .members()
                 .thenCompose(members -> {
-                    Map<Long, String> listed = members.servers().getOrDefault(broker.name(), Map.of());
-                    if (!broker.address().equals(listed.get(MixAll.MASTER_ID))) {
-                        throw new GatewayException(Category.RETRY, broker + " has not registered its topics yet");
-                    }
-                    return nameServer.topics();
+                    Server master = members.all().stream()
+                            .filter(server -> server.isMaster()
+                                    && server.broker().equals(broker.name())
+                                    && server.address().equals(broker.address()))
+                            .findFirst()
+                            .orElseThrow(() -> new GatewayException(
+                                    Category.RETRY, broker + " has not registered its topics yet"));
+                    return nameServer.topics(members, master.cluster());
                 })
                 .exceptionally(
                         fault -> { // without a cause, so that it does not count as a failure of the broker

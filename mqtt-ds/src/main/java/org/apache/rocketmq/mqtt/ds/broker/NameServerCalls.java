@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.body.TopicList;
+import org.apache.rocketmq.remoting.protocol.header.GetTopicsByClusterRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.namesrv.GetRouteInfoRequestHeader;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
 
@@ -83,9 +85,22 @@ record NameServerCalls(AsyncRemotingClient client) {
                         : Optional.of(AsyncRemotingClient.body("route of " + topic, response, TopicRouteData.class)));
     }
 
-    /** The topics of all clusters, including system topics. */
-    CompletionStage<Set<String>> topics() {
-        return client.callNameServer(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, null, TIMEOUT_MILLIS)
+    /**
+     * The topics of a cluster, including system topics. RocketMQ 5 logs a warning for each request for the topics of all
+     * clusters, so that request is used only if the name server has {@code enableTopicList=false}.
+     *
+     * @param members a recent answer: a name server logs an error if it is asked for a cluster that it does not know
+     */
+    CompletionStage<Set<String>> topics(Members members, String cluster) {
+        if (!members.clusters().containsKey(cluster)) {
+            return CompletableFuture.completedStage(Set.of());
+        }
+        GetTopicsByClusterRequestHeader header = new GetTopicsByClusterRequestHeader();
+        header.setCluster(cluster);
+        return client.callNameServer(RequestCode.GET_TOPICS_BY_CLUSTER, header, TIMEOUT_MILLIS)
+                .thenCompose(response -> response.getCode() == ResponseCode.SYSTEM_ERROR
+                        ? client.callNameServer(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, null, TIMEOUT_MILLIS)
+                        : CompletableFuture.completedStage(response))
                 .thenApply(response -> AsyncRemotingClient.body("topics", response, TopicList.class)
                         .getTopicList());
     }

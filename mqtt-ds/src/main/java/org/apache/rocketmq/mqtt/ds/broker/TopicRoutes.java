@@ -49,19 +49,22 @@ public final class TopicRoutes {
         this.admin = admin;
     }
 
-    /** The topics of all clusters on the name server, except those that brokers create for themselves. */
+    /** The topics of the gateway's cluster, except those that brokers create for themselves. */
     public CompletionStage<Set<String>> topics() {
-        return nameServer.topics().thenApply(topics -> {
-            topics.stream()
-                    .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0)
-                    .findFirst()
-                    .ifPresent(topic -> report(
-                            NAMESPACE_SEPARATOR,
-                            "topics in namespaces, such as " + topic + ", cannot be reached by MQTT clients"));
-            Set<String> others = new HashSet<>(topics);
-            others.removeAll(choice.ownTopics());
-            return others;
-        });
+        return nameServer
+                .members()
+                .thenCompose(members -> nameServer.topics(members, choice.name()))
+                .thenApply(topics -> {
+                    topics.stream()
+                            .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0)
+                            .findFirst()
+                            .ifPresent(topic -> report(
+                                    NAMESPACE_SEPARATOR,
+                                    "topics in namespaces, such as " + topic + ", cannot be reached by MQTT clients"));
+                    Set<String> others = new HashSet<>(topics);
+                    others.removeAll(choice.ownTopics());
+                    return others;
+                });
     }
 
     /** The queues of a topic; empty if the gateway's cluster does not have the topic. */

@@ -86,6 +86,7 @@ final class ShardReaderTest {
         BackendContext context = new BackendContext(
                 cluster,
                 new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
+                new TopicDiscovery(cluster.routes()::topics, Runnable::run),
                 bookmarks,
                 scheduler,
                 Runnable::run,

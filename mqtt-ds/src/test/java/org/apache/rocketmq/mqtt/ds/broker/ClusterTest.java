@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -21,8 +22,10 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +273,45 @@ final class ClusterTest {
         known.asked().clear();
         done(cluster.refresh());
         assertThat(known.asked()).as("a costly request is not repeated soon").isEmpty();
+    }
+
+    @Test
+    void asksRocketMq5ForItsSlavesWithoutItsRuntimeInfoBeforeItsSettingsAreKnown() throws Exception {
+        Broker broker = startWithRocketMq5();
+        known.replicates(900, 800);
+
+        assertThat(done(cluster.calls().admin().ends(broker))).isEqualTo(new BrokerAdmin.CommitLogEnds(900, 800));
+        assertThat(known.asked()).containsExactly(RequestCode.GET_BROKER_HA_STATUS);
+    }
+
+    @Test
+    void listsTopicsWithRequestsThatTheNameServerDoesNotLog() throws Exception {
+        done(cluster.start(60_000));
+        names.answers(
+                RequestCode.GET_TOPICS_BY_CLUSTER,
+                request -> topicList("of-" + request.getExtFields().get("cluster")));
+        assertThat(done(cluster.routes().topics())).containsExactly("of-cluster");
+
+        names.lists(Map.of()).asked().clear(); // as after its restart
+        assertThat(done(cluster.routes().topics())).isEmpty();
+        assertThat(names.asked()).containsExactly(RequestCode.GET_BROKER_CLUSTER_INFO);
+    }
+
+    @Test
+    void listsAllTopicsIfTheListOfAClusterIsSwitchedOff() throws Exception {
+        done(cluster.start(60_000));
+        names.answers(
+                        RequestCode.GET_TOPICS_BY_CLUSTER,
+                        request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "disable"))
+                .answers(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, request -> topicList(TOPIC));
+
+        assertThat(done(cluster.routes().topics())).containsExactly(TOPIC);
+    }
+
+    private static RemotingCommand topicList(String topic) {
+        TopicList topics = new TopicList();
+        topics.setTopicList(Set.of(topic));
+        return ScriptedServer.withBody(topics);
     }
 
     private Broker startWithRocketMq5() throws Exception {

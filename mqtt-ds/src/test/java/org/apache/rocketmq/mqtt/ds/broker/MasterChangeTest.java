@@ -266,7 +266,7 @@ final class MasterChangeTest {
         TopicList topics = new TopicList();
         topics.setTopicList(Set.of("t"));
         server.lists(Map.of("broker-a", server.address()))
-                .answers(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, request -> ScriptedServer.withBody(topics))
+                .answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> ScriptedServer.withBody(topics))
                 .answers(RequestCode.PULL_MESSAGE, request -> ScriptedServer.code(ResponseCode.PULL_NOT_FOUND, ""))
                 .reports(runtimeInfo(MARK, 1, RUNNING, MARK), settings);
         epochs(0);

@@ -175,7 +175,7 @@ final class TopicDirectoryTest {
             existing.getTopicList().add("t" + number);
             cluster.createdTopics().add("t" + number);
         });
-        names.answers(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, request -> {
+        names.answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> {
             RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
             response.setBody(existing.encode());
             return response;
