@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,28 @@ record FakeArchive(QueueName queue) implements MessageArchive {
                 Optional.of(MESSAGE).filter(each -> each.topic().equals(topic)));
     }
 
+    private Found described(List<String> id) {
+        String kind = id.get(3);
+        Message message = new Message(
+                MESSAGE.topic(),
+                kind.equals("deleting") ? Payload.EMPTY : MESSAGE.payload(),
+                Qos.of(Integer.parseInt(id.get(2))),
+                !kind.equals("plain"),
+                null);
+        return new Found(
+                kind.equals("expired") ? message.with(message.properties().expiringAt(1)) : message,
+                "b",
+                5,
+                Long.parseLong(id.get(1)),
+                Set.of(queue),
+                true);
+    }
+
     @Override
     public CompletionStage<Optional<Found>> find(String id) {
+        if (id.startsWith("at.")) { // at.MILLIS.QOS.KIND, where the kind is plain, retained, deleting or expired
+            return CompletableFuture.completedStage(Optional.of(described(List.of(id.split("\\.", -1)))));
+        }
         if (id.startsWith("own.")) { // published by the client "car" at the time in its id
             Message own = new Message(MESSAGE.topic(), MESSAGE.payload(), MESSAGE.qos(), false, new ClientId("car"));
             return CompletableFuture.completedStage(

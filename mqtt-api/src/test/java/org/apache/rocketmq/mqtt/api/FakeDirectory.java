@@ -23,6 +23,11 @@ final class FakeDirectory implements ClientDirectory {
         return epoch;
     }
 
+    /** A stored session that a gateway has, such as that of a group. */
+    synchronized void connect(String client, String gateway, SessionState state) {
+        add(new Entry(new ClientId(client), ++epoch, true, gateway, 0, 0, 60), state);
+    }
+
     synchronized void store(String client, SessionState state) {
         add(new Entry(new ClientId(client), ++epoch, true, null, 1_000, 61_000, 60), state);
     }

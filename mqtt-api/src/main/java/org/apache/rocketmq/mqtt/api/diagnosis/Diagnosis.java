@@ -29,55 +29,69 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     /** Subscriptions of the client that are examined. Each takes several requests to RocketMQ. */
     private static final int MAX_MATCHES = 10;
 
+    private static final String CLIENT = "The client";
     private static final String TOO_MANY_COPIES =
             "The message was sent. The client has too many retries or dead letters since to tell whether it is one.";
     private static final String NO_POSITION = "The position of the client in the queue of the message is not known.";
 
-    /** A client that is connected or has a stored session. Its progress must be read before the evidence. */
-    public record Known(ClientDirectory.Entry entry, Progress progress) {
-
-        ClientId id() {
-            return entry.client();
-        }
+    /** @param directory has the sessions of the client's groups */
+    public CompletionStage<Explanation> explain(KnownClient client, Found message, ClientDirectory directory) {
+        return past(client, message)
+                .thenCompose(past -> explain(client, past, groups(directory))
+                        .thenApply(found -> Causes.withRefusal(found, past.evidence(), CLIENT)));
     }
 
-    public CompletionStage<Explanation> explain(Known client, Found message) {
-        return past(client, message).thenCompose(past -> explain(client, message, past));
+    public GroupDiagnosis groups(ClientDirectory directory) {
+        return new GroupDiagnosis(directory, queues, stored, evidence);
     }
 
-    private CompletionStage<PastDelivery> past(Known client, Found message) {
+    private CompletionStage<PastDelivery> past(KnownClient client, Found message) {
         return evidence.find(client.id(), client.entry().isStored(), message)
                 .thenApply(remembered -> new PastDelivery(message, remembered));
     }
 
     public CompletionStage<Explanation> explainWithoutSession(ClientId client, Found message) {
-        return evidence.find(client, false, message)
-                .thenApply(remembered -> new PastDelivery(message, remembered).withoutSession(client));
+        return evidence.find(client, false, message).thenApply(remembered -> {
+            PastDelivery past = new PastDelivery(message, remembered);
+            Causes causes = new Causes(past, null);
+            Explanation found = causes.withUnknownId(past.withoutSession(client));
+            return Causes.withRefusal(
+                    isDirect(client, message) ? causes.withLostSession(found) : causes.ofSubscriber(found),
+                    remembered,
+                    CLIENT);
+        });
     }
 
-    private CompletionStage<Explanation> explain(Known client, Found message, PastDelivery past) {
-        QueueName direct = queues.peerQueueOf(client.id());
-        if (message.queues().contains(direct)) {
-            return explain(Match.direct(client, message, direct), past);
+    private boolean isDirect(ClientId client, Found message) {
+        return message.queues().contains(queues.peerQueueOf(client));
+    }
+
+    private CompletionStage<Explanation> explain(KnownClient client, PastDelivery past, GroupDiagnosis groups) {
+        Found message = past.message();
+        Causes causes = new Causes(past, client.progress().connectedAt());
+        if (isDirect(client.id(), message)) {
+            return explain(Match.direct(client, message, queues.peerQueueOf(client.id())), past)
+                    .thenApply(causes::withLostSession);
         }
         return client.progress().subscriptions().stream()
                 .filter(each -> matches(new TopicFilter(each.filter()), message.message()))
                 .limit(MAX_MATCHES)
-                .map(each -> explain(client, each, past))
+                .map(each -> explain(client, each, causes, groups))
                 .reduce((one, other) -> one.thenCombine(other, Explanation::better))
-                .orElseGet(() -> answer(past.withoutSubscription(client.id())));
+                .orElseGet(() -> answer(causes.ofSubscriber(past.withoutSubscription(client.id()))));
     }
 
-    private CompletionStage<Explanation> explain(Known client, Progress.Subscription subscription, PastDelivery past) {
-        TopicFilter filter = new TopicFilter(subscription.filter());
-        Match match = new Match(client, past.message(), subscription, queues.queueOf(filter), false);
-        if (filter.isShared()) {
-            return answer(match.is(
-                    Verdict.UNKNOWN, "The subscription is shared: any member of the group may have the message."));
+    private CompletionStage<Explanation> explain(
+            KnownClient client, Progress.Subscription subscription, Causes causes, GroupDiagnosis groups) {
+        PastDelivery past = causes.past();
+        QueueName queue = queues.queueOf(new TopicFilter(subscription.filter()));
+        Match match = new Match(client, past.message(), subscription, queue, false);
+        Group group = Group.of(subscription.filter());
+        if (group != null) {
+            return groups.explain(match, group);
         }
-        return match.message().queues().contains(match.queue())
-                ? explain(match, past)
-                : answer(past.withoutPlace(match));
+        return (match.message().queues().contains(queue) ? explain(match, past) : answer(past.withoutPlace(match)))
+                .thenApply(causes::ofSubscriber);
     }
 
     private CompletionStage<Explanation> explain(Match match, PastDelivery past) {
@@ -90,18 +104,8 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
             return answer(match.is(Verdict.UNKNOWN, NO_POSITION));
         }
         return match.isWaiting()
-                ? messagesAhead(match, position).thenApply(ahead -> waiting(match, ahead, past))
+                ? match.messagesAhead(stored, position).thenApply(ahead -> waiting(match, ahead, past))
                 : passed(match, past);
-    }
-
-    /** Messages of other brokers do not count: the client gets them independently. */
-    private CompletionStage<Long> messagesAhead(Match match, QueuePosition position) {
-        String broker = match.message().broker();
-        long end = match.message().position();
-        long taken =
-                position.earlyAt(broker).stream().filter(each -> each < end).count();
-        return stored.count(match.queue(), broker, position.next().at(broker), end)
-                .thenApply(count -> Math.max(0, count - taken));
     }
 
     private static boolean matches(TopicFilter filter, Message message) {
@@ -120,30 +124,14 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
         if (match.isExcludedByNoLocal()) {
             return match.is(Verdict.SKIPPED, Match.OWN);
         }
-        ClientDirectory.Entry entry = match.client().entry();
-        Instant awaySince = entry.node() == null ? Instant.ofEpochMilli(entry.endedAtMillis()) : null;
+        Instant awaySince = match.awaySince();
         if (match.isAtMostOnce() && awaySince != null) {
             return awaySince.isBefore(match.storedAt())
                     ? match.is(Verdict.WAS_AWAY, Match.WAS_AWAY)
                     : past.atMostOnce(match);
         }
         String away = awaySince == null ? "" : "The client is away since " + awaySince + ". ";
-        return new Explanation(
-                match.client().id().value(),
-                Verdict.WAITING,
-                away + placeInQueue(match, ahead),
-                match.subscription().filter(),
-                ahead,
-                null);
-    }
-
-    /** The count comes from offsets, so it includes messages that the client will not get. */
-    private static String placeInQueue(Match match, long ahead) {
-        String queue = "in its queue at broker " + match.message().broker() + ".";
-        return ahead == 0
-                ? "The message is the next one " + queue
-                : "The message waits behind " + (ahead == 1 ? "another one " : ahead + " others ") + queue
-                        + " This includes messages that will be skipped, such as expired ones.";
+        return match.waits(away, "its queue", ahead);
     }
 
     private CompletionStage<Explanation> passed(Match match, PastDelivery past) {
@@ -207,9 +195,10 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     private static Explanation passedCopy(Match match, Copy copy, PastDelivery past) {
         Match again = Match.direct(match.client(), copy.message(), copy.queue());
         Explanation result = again.position() == null ? again.is(Verdict.UNKNOWN, NO_POSITION) : past.explain(again);
-        return result.verdict() == Verdict.DELIVERED
+        Explanation found = result.verdict() == Verdict.DELIVERED
                 ? match.is(Verdict.DELIVERED, origin(copy) + "It was acknowledged later.")
                 : match.is(Verdict.UNKNOWN, origin(copy) + "There is no proof that its copy arrived. " + result.text());
+        return Causes.withRefusal(found, past.evidence(), origin(copy) + CLIENT);
     }
 
     private static String origin(Copy copy) {

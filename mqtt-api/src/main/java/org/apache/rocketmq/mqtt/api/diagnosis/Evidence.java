@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param omissions why the client did not get the message, by light queue
  * @param moves how an operator changed whether the client gets the message, by light queue
  * @param omissionsSince earlier omissions and moves may be missing
+ * @param background {@link Background#MISSING} from a gateway of an earlier release
  */
 record Evidence(
         List<Change> changes,
@@ -32,10 +34,23 @@ record Evidence(
         Instant connectionsSince,
         Map<String, Omission> omissions,
         Map<String, Move> moves,
-        Instant omissionsSince) {
+        Instant omissionsSince,
+        Background background) {
 
-    static final Evidence NONE =
-            new Evidence(List.of(), List.of(), Instant.MIN, List.of(), Instant.MIN, Map.of(), Map.of(), Instant.MIN);
+    static final Evidence NONE = new Evidence(
+            List.of(),
+            List.of(),
+            Instant.MIN,
+            List.of(),
+            Instant.MIN,
+            Map.of(),
+            Map.of(),
+            Instant.MIN,
+            Background.NONE);
+
+    Evidence {
+        background = Objects.requireNonNullElse(background, Background.MISSING);
+    }
 
     /**
      * The start or the end of a subscription, or the start of a session.
@@ -83,7 +98,8 @@ record Evidence(
                 later(connectionsSince, other.connectionsSince),
                 allOmissions,
                 allMoves,
-                later(omissionsSince, other.omissionsSince));
+                later(omissionsSince, other.omissionsSince),
+                background.plus(other.background));
     }
 
     /** What happened before this time may be missing. */
@@ -96,10 +112,11 @@ record Evidence(
                 later(connectionsSince, time),
                 omissions,
                 moves,
-                later(omissionsSince, time));
+                later(omissionsSince, time),
+                background.since(time));
     }
 
-    private static Instant later(Instant one, Instant other) {
+    static Instant later(Instant one, Instant other) {
         return one.isAfter(other) ? one : other;
     }
 }

@@ -60,6 +60,11 @@ public final class EvidenceFinder {
                 question -> CompletableFuture.completedStage(find(question)));
     }
 
+    /** An operator has deleted a session. */
+    public void sessionDeleted(ClientId client) {
+        history.deletions().add(client);
+    }
+
     CompletionStage<Evidence> find(ClientId client, boolean isStored, Found message) {
         Question question = new Question(
                 client.value(),
@@ -81,7 +86,7 @@ public final class EvidenceFinder {
         Map<String, Omission> omitted = new HashMap<>();
         omissions
                 .find(client, question.broker, question.position, question.qos)
-                .forEach((queue, why) -> omitted.put(queue.value(), why));
+                .forEach((queue, why) -> omitted.put(queue.value(), forAllReleases(why)));
         Map<String, Move> moves = new HashMap<>();
         history.moves()
                 .find(client, question.broker, question.position)
@@ -97,7 +102,13 @@ public final class EvidenceFinder {
                 omitted,
                 moves,
                 Instant.ofEpochMilli(
-                        Math.max(omissions.sinceMillis(), history.moves().sinceMillis())));
+                        Math.max(omissions.sinceMillis(), history.moves().sinceMillis())),
+                new BackgroundFinder(history, omissions).find(question));
+    }
+
+    /** Earlier releases ignore a value that they do not know, and would call a refused message delivered. */
+    private static Omission forAllReleases(Omission why) {
+        return why == Omission.REFUSED ? Omission.NOT_REPEATED : why;
     }
 
     private static List<Change> changes(List<SubscriptionHistory.Change> changes, Question question) {

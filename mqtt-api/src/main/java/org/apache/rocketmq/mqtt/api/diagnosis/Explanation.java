@@ -32,7 +32,7 @@ public record Explanation(
         SUBSCRIBED_LATER,
         @SerializedName("was_away")
         WAS_AWAY,
-        /** The client does not accept the message, or an operator did not want the client to get it. */
+        /** The client refused or does not accept the message, or an operator did not want the client to get it. */
         @SerializedName("skipped")
         SKIPPED,
         @SerializedName("expired")
@@ -54,6 +54,15 @@ public record Explanation(
 
     public static Explanation of(ClientId client, Verdict verdict, String text) {
         return new Explanation(client.value(), verdict, text, null, null, null);
+    }
+
+    Explanation with(Verdict other, String otherText) {
+        return new Explanation(client, other, otherText, filter, null, null);
+    }
+
+    /** Whether the client may still get the message. */
+    boolean isPending() {
+        return verdict == Verdict.WAITING || verdict == Verdict.RETRYING || verdict == Verdict.IN_FLIGHT;
     }
 
     /** The better one of two subscriptions, since each gets the message. */

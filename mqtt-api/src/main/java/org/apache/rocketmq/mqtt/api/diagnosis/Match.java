@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue light queue from which the client gets the message
  * @param isDirect whether the message was sent to this client, which needs no subscription for it
  */
-record Match(
-        Diagnosis.Known client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect) {
+record Match(KnownClient client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect) {
 
     static final String OWN = "The client published the message itself, and its subscription excludes these.";
 
@@ -25,7 +26,7 @@ record Match(
             "The client was not connected when the message was stored, and messages of QoS 0 are not kept for it.";
 
     /** A client receives the messages in its own queues as if it had subscribed to their topic. */
-    static Match direct(Diagnosis.Known client, Found message, QueueName queue) {
+    static Match direct(KnownClient client, Found message, QueueName queue) {
         String topic = message.message().topic().value();
         return new Match(client, message, new Progress.Subscription(topic, 2, false), queue, true);
     }
@@ -53,6 +54,34 @@ record Match(
     boolean isWaiting() {
         QueuePosition position = position();
         return position != null && !position.hasPassed(message.broker(), message.position());
+    }
+
+    /** Messages of other brokers do not count: the client gets them independently. */
+    CompletionStage<Long> messagesAhead(StoredQueues stored, QueuePosition position) {
+        String broker = message.broker();
+        long end = message.position();
+        long taken =
+                position.earlyAt(broker).stream().filter(each -> each < end).count();
+        return stored.count(queue, broker, position.next().at(broker), end)
+                .thenApply(count -> Math.max(0, count - taken));
+    }
+
+    /** The count comes from offsets, so it includes messages that the client will not get. */
+    Explanation waits(String prefix, String queueName, long ahead) {
+        String where = "in " + queueName + " at broker " + message.broker() + ".";
+        String text = ahead == 0
+                ? "The message is the next one " + where
+                : "The message waits behind " + (ahead == 1 ? "another one " : ahead + " others ") + where
+                        + " This includes messages that will be skipped, such as expired ones.";
+        return new Explanation(client.id().value(), Verdict.WAITING, prefix + text, subscription.filter(), ahead, null);
+    }
+
+    /** Null if the client is connected. */
+    @Nullable
+    Instant awaySince() {
+        return client.entry().node() == null
+                ? Instant.ofEpochMilli(client.entry().endedAtMillis())
+                : null;
     }
 
     /** Where the subscription began; null unless that was during the present connection. */
@@ -94,11 +123,11 @@ record Match(
         return client.progress().inflight().size() >= Progress.MAX_INFLIGHT;
     }
 
+    /** From any queue: one copy may serve several subscriptions. */
     Optional<Progress.Sent> inFlight() {
         return client.progress().inflight().stream()
-                .filter(each -> each.position() == message.position()
-                        && each.broker().equals(message.broker())
-                        && each.queue().equals(queue.value()))
+                .filter(each ->
+                        each.position() == message.position() && each.broker().equals(message.broker()))
                 .findFirst();
     }
 }

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.api.diagnosis;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.api.diagnosis.Background.Kind;
+import org.apache.rocketmq.mqtt.api.diagnosis.Background.Step;
 import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Change;
 import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Connection;
 import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Move;
@@ -70,18 +72,18 @@ record PastDelivery(Found message, Evidence evidence) {
     }
 
     /** @param filter null for the session */
-    private Optional<Change> latestStart(@Nullable String filter) {
+    Optional<Change> latestStart(@Nullable String filter) {
         return evidence.changes().stream()
                 .filter(each -> each.position() != null && Objects.equals(each.filter(), filter))
                 .reduce((one, later) -> later);
     }
 
     /** Whether something that happened when the message was stored may be forgotten. */
-    private boolean isForgotten(Instant since) {
+    boolean isForgotten(Instant since) {
         return since.isAfter(storedAt());
     }
 
-    private Instant storedAt() {
+    Instant storedAt() {
         return Instant.ofEpochMilli(message.storedAtMillis());
     }
 
@@ -103,7 +105,7 @@ record PastDelivery(Found message, Evidence evidence) {
             case LARGER_THAN_ACCEPTED -> match.is(Verdict.SKIPPED, "The message is larger than the client accepts.");
             case OWN -> match.is(Verdict.SKIPPED, Match.OWN);
             case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> atMostOnce(match);
-            case NOT_REPEATED ->
+            case NOT_REPEATED, REFUSED -> // see Causes for a refusal
                 match.is(
                         Verdict.UNKNOWN, "The client did not acknowledge the message, and it could not be sent again.");
             case RETAINED_INSTEAD ->
@@ -132,7 +134,7 @@ record PastDelivery(Found message, Evidence evidence) {
                 ? match.is(Verdict.WAS_AWAY, "The client had no session when the message was stored.")
                 : match.is(
                         Verdict.SUBSCRIBED_LATER,
-                        "The client subscribed at " + start.at() + ", after the message was stored." + ofRetained());
+                        "The client subscribed at " + start.at() + ", after the message was stored.");
     }
 
     private boolean mayHaveGotIt(Connection connection) {
@@ -177,8 +179,7 @@ record PastDelivery(Found message, Evidence evidence) {
                 : Explanation.of(
                         client,
                         Verdict.WAS_AWAY,
-                        "The client was not connected when the message was stored, and has no session from that time."
-                                + ofRetained());
+                        "The client was not connected when the message was stored, and has no session from that time.");
     }
 
     Explanation withoutSubscription(ClientId client) {
@@ -196,7 +197,12 @@ record PastDelivery(Found message, Evidence evidence) {
     }
 
     /** Whether the client is known to have had a subscription when the message was stored. */
-    private boolean hadSubscribed(@Nullable String filter) {
+    boolean hadSubscribed(@Nullable String filter) {
+        // Subscriptions end with their session, which is not recorded as a change.
+        Instant sessionStart = evidence.background()
+                .last(storedAt(), Kind.CLEAN_START, Kind.DELETE)
+                .map(Step::at)
+                .orElse(Instant.MIN);
         boolean has = false;
         for (Change each : evidence.changes()) {
             if (!Objects.equals(each.filter(), filter)) {
@@ -208,7 +214,7 @@ record PastDelivery(Found message, Evidence evidence) {
             if (each.position() == null && !each.at().isBefore(storedAt())) {
                 return true; // its start may be forgotten
             }
-            has = each.position() != null;
+            has = each.position() != null && !each.at().isBefore(sessionStart);
         }
         return has;
     }
@@ -227,23 +233,16 @@ record PastDelivery(Found message, Evidence evidence) {
                 ? match.is(
                         Verdict.UNKNOWN,
                         "The message was stored in several copies for its subscribers. This one is for others.")
-                : match.is(
-                        Verdict.SUBSCRIBED_LATER,
-                        "No client subscribed to the filter when the message was stored." + ofRetained());
+                : match.is(Verdict.SUBSCRIBED_LATER, "No client subscribed to the filter when the message was stored.");
     }
 
     private static String during(Connection connection) {
         return "during its connection from " + connection.from() + " to " + connection.until();
     }
 
-    private static String memory(String what, Instant since) {
+    static String memory(String what, Instant since) {
         return since.equals(Instant.MAX)
                 ? "A gateway that may know does not answer."
                 : "The gateways remember " + what + " since " + since + " only.";
-    }
-
-    /** Some clients get the message when they subscribe. */
-    private String ofRetained() {
-        return message.message().retain() ? " If it was still retained then, the client got it." : "";
     }
 }

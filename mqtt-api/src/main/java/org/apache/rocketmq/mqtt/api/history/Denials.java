@@ -6,11 +6,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 
 /** Remembers the latest requests of clients that were denied. Safe for any thread. */
@@ -22,7 +24,12 @@ public final class Denials {
     private final Authorizer authorizer;
     private final LongSupplier clock;
 
-    private record Request(Authorizer.Person client, String action, String topic, Qos qos, long atMillis) {}
+    private record Request(Authorizer.Person client, String action, String topic, Qos qos, long atMillis) {
+
+        boolean isSubscription() {
+            return action.equals("subscribe") || action.equals("resume");
+        }
+    }
 
     private record Kind(ClientId client, String action, String topic) {}
 
@@ -61,6 +68,15 @@ public final class Denials {
                 .toList();
     }
 
+    /** The latest denied subscription of a client that matches a topic. */
+    public Optional<Denial> ofSubscription(ClientId client, TopicName topic) {
+        return requests.stream()
+                .filter(each -> each.client.client().equals(client) && each.isSubscription())
+                .filter(each -> new TopicFilter(each.topic).matches(topic))
+                .reduce((one, later) -> later)
+                .map(each -> denial(each, 1));
+    }
+
     private Denial denial(Request request, long count) {
         return new Denial(
                 request.client.client().value(),
@@ -77,7 +93,7 @@ public final class Denials {
         if (!rule.isEmpty()) {
             return rule;
         }
-        if (!request.action.equals("subscribe") && !request.action.equals("resume")) {
+        if (!request.isSubscription()) {
             return SystemTopics.showsClients(request.topic) ? "only gateways publish to this topic" : "";
         }
         boolean isClosed = SystemTopics.showsClients(request.topic)

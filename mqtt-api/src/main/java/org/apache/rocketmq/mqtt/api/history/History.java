@@ -22,6 +22,7 @@ public record History(
         SubscriptionHistory storedSessions,
         SubscriptionHistory otherSessions,
         PositionMoves moves,
+        SessionDeletions deletions,
         Denials denials) {
 
     /** @param clock milliseconds since 1970 */
@@ -31,6 +32,7 @@ public record History(
                 new SubscriptionHistory(clock),
                 new SubscriptionHistory(clock),
                 new PositionMoves(clock),
+                new SessionDeletions(clock),
                 new Denials(authorizer, clock));
     }
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.history;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -20,6 +22,9 @@ public final class Omissions {
     private final long createdAtMillis;
 
     private record Omitted(ClientId client, OmittedMessages messages, long atMillis) {}
+
+    /** @param reasonCode of the PUBACK or PUBREC */
+    public record Refusal(int reasonCode, Instant at) {}
 
     /** @param clock milliseconds since 1970 */
     Omissions(LongSupplier clock) {
@@ -45,6 +50,15 @@ public final class Omissions {
                 .filter(each -> each.why() != Omission.STORED_WHILE_AWAY || qos == Qos.AT_MOST_ONCE)
                 .forEach(each -> found.put(each.queue(), each.why()));
         return found;
+    }
+
+    /** The latest refusal of a message, from any queue: one copy may serve several subscriptions. */
+    public Optional<Refusal> refusal(ClientId client, String broker, long position) {
+        return omitted.stream()
+                .filter(each -> each.messages.why() == Omission.REFUSED)
+                .filter(each -> each.client.equals(client) && each.messages.includes(broker, position))
+                .reduce((one, later) -> later)
+                .map(each -> new Refusal(each.messages.reasonCode(), Instant.ofEpochMilli(each.atMillis)));
     }
 
     /** Since when none is missing. */

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.api.history;
 
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -52,6 +54,12 @@ public final class SubscriptionHistory {
     /** The changes of a client, the earliest first. */
     public List<Change> of(ClientId client) {
         return changes.stream().filter(each -> each.client().equals(client)).toList();
+    }
+
+    /** The changes of all clients for the shared subscriptions that a test accepts, the earliest first. */
+    public Stream<Change> ofShared(Predicate<TopicFilter> isWanted) {
+        return changes.stream()
+                .filter(each -> each.filter() != null && each.filter().isShared() && isWanted.test(each.filter()));
     }
 
     /** Since when no change is missing. */

@@ -8,6 +8,8 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.diagnosis.Group;
+import org.apache.rocketmq.mqtt.api.diagnosis.KnownClient;
 import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
@@ -18,6 +20,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
 /** Why a client received a message, or did not. */
 public record DeliveryResource(MessageResource messages, ClientResource clients, Diagnosis diagnosis) {
+
+    public DeliveryResource {
+        clients.changes().onDeleted(diagnosis.evidence()::sessionDeleted);
+    }
 
     public List<Route> routes() {
         return List.of(Route.get("/messages/{id}/deliveries", Role.VIEWER, this::explain));
@@ -40,17 +46,21 @@ public record DeliveryResource(MessageResource messages, ClientResource clients,
     }
 
     private CompletionStage<Explanation> explain(ClientId client, Found message) {
-        return clients.directory()
-                .find(client)
-                .thenCompose(entry -> entry.isEmpty()
-                        ? diagnosis.explainWithoutSession(client, message)
-                        : explain(entry.get(), message));
+        ClientDirectory directory = clients.directory();
+        return directory.find(client).thenCompose(entry -> {
+            Group group = Group.of(client.value());
+            // A client may have an id that is another spelling of a group.
+            if (group != null && (entry.isEmpty() || group.session().equals(client))) {
+                return diagnosis.groups(directory).explain(client, group, message);
+            }
+            return entry.isEmpty() ? diagnosis.explainWithoutSession(client, message) : explain(entry.get(), message);
+        });
     }
 
     private CompletionStage<Explanation> explain(ClientDirectory.Found client, Found message) {
         ClientDirectory.Entry entry = client.entry();
         if (entry.node() == null) {
-            return diagnosis.explain(new Diagnosis.Known(entry, Progress.of(client.state())), message);
+            return diagnosis.explain(new KnownClient(entry, Progress.of(client.state())), message, clients.directory());
         }
         return clients.operations()
                 .progress
@@ -62,6 +72,6 @@ public record DeliveryResource(MessageResource messages, ClientResource clients,
                                 entry.client(),
                                 Verdict.UNKNOWN,
                                 "The client is connecting or disconnecting. Ask again."))
-                        : diagnosis.explain(new Diagnosis.Known(entry, progress), message));
+                        : diagnosis.explain(new KnownClient(entry, progress), message, clients.directory()));
     }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
@@ -24,6 +25,7 @@ public final class SessionChanges {
     private final Operation<Done, Done> probe;
     private final Operation<Move, Done> move;
     private final Operation<Delete, Done> delete;
+    private volatile Consumer<ClientId> onDeleted = client -> {};
 
     /** @param positions by light queue */
     record Move(String client, Map<String, StartPoint> positions, long expirySeconds) {}
@@ -56,7 +58,15 @@ public final class SessionChanges {
     }
 
     CompletionStage<Done> delete(Entry client) {
-        return run(delete, client, new Delete(client.client().value()));
+        return run(delete, client, new Delete(client.client().value())).thenApply(done -> {
+            onDeleted.accept(client.client());
+            return done;
+        });
+    }
+
+    /** Sets the one listener for sessions that are deleted through this gateway. */
+    void onDeleted(Consumer<ClientId> listener) {
+        onDeleted = listener;
     }
 
     /** Chooses the gateway with a probe: after a time-out of the change itself, both gateways could do it. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Change;
 import org.apache.rocketmq.mqtt.api.diagnosis.Evidence.Connection;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.api.history.Denials.Denial;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -44,7 +45,15 @@ final class PastDeliveryTest {
 
     private static Evidence evidence(List<Change> changes, List<Connection> connections) {
         return new Evidence(
-                changes, List.of(), Instant.EPOCH, connections, Instant.EPOCH, Map.of(), Map.of(), Instant.EPOCH);
+                changes,
+                List.of(),
+                Instant.EPOCH,
+                connections,
+                Instant.EPOCH,
+                Map.of(),
+                Map.of(),
+                Instant.EPOCH,
+                Background.NONE);
     }
 
     private static Instant at(long second) {
@@ -76,6 +85,29 @@ final class PastDeliveryTest {
         assertThat(withoutSession(new Connection(at(11), at(12), true)))
                 .as("it may have continued a session that has ended since")
                 .isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void namesTheRuleThatDeniedASubscription() {
+        Denial denial = new Denial("c", at(9), "subscribe", "a/#", "acl.conf:3: deny both topic=a/#", 1);
+        Background denied = new Background(List.of(), List.of(denial), List.of(), List.of(), Instant.EPOCH, true);
+        PastDelivery past = new PastDelivery(
+                MESSAGE,
+                new Evidence(
+                        List.of(),
+                        List.of(),
+                        Instant.EPOCH,
+                        List.of(),
+                        Instant.EPOCH,
+                        Map.of(),
+                        Map.of(),
+                        Instant.EPOCH,
+                        denied));
+
+        assertThat(new Causes(past, null)
+                        .ofSubscriber(past.withoutSubscription(CLIENT))
+                        .text())
+                .endsWith("a/# was denied at 1970-01-01T00:00:09Z (acl.conf:3: deny both topic=a/#).");
     }
 
     @Test

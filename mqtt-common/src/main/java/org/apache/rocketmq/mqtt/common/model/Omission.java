@@ -14,5 +14,7 @@ public enum Omission {
     /** A new subscription gets the retained message of the topic instead, which is this one or a later one. */
     RETAINED_INSTEAD,
     /** The client published the message itself, and its subscription excludes these. */
-    OWN
+    OWN,
+    /** The client answered the message with an error code in PUBACK or PUBREC. */
+    REFUSED
 }

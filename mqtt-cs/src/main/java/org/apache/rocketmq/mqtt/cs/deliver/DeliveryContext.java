@@ -32,7 +32,7 @@ final class DeliveryContext {
         this.receiver = receiver;
         this.writer = writer;
         this.output = new SessionOutput(outlet, receiver, writer, meters, tracer);
-        this.omissions = new Omissions(outlet, receiver.id(), meters, tracer);
+        this.omissions = new Omissions(outlet, receiver, meters, loop.tracer);
     }
 
     /** Whether the session has ended. */

@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Locale;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -18,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 final class Omissions {
 
     private final Outlet outlet;
-    private final ClientId client;
+    private final Receiver receiver;
     private final DeliveryMeters meters;
     private final Tracer tracer;
 
-    Omissions(Outlet outlet, ClientId client, DeliveryMeters meters, Tracer tracer) {
+    Omissions(Outlet outlet, Receiver receiver, DeliveryMeters meters, Tracer tracer) {
         this.outlet = outlet;
-        this.client = client;
+        this.receiver = receiver;
         this.meters = meters;
         this.tracer = tracer;
     }
@@ -64,12 +63,17 @@ final class Omissions {
 
     /** Whether No Local excludes a message from a subscription [MQTT5-3.8.3-3]. */
     boolean isOwn(Message message, SubscriptionOptions options) {
-        return options.noLocal() && client.equals(message.publisher());
+        return options.noLocal() && receiver.id().equals(message.publisher());
     }
 
     /** Messages of a light queue are not delivered. */
     void report(OmittedMessages messages) {
-        tracer.omitted(client, messages);
+        tracer.omitted(receiver.id(), messages);
+    }
+
+    /** The receiver, a member of a group, does not take a message of the group. */
+    void reportForGroup(GroupMessage message, OmittedMessages omitted) {
+        tracer.omitted(message.group().client(), omitted);
     }
 
     /** A message leaves the in-flight window without an acknowledgement. */
@@ -81,10 +85,10 @@ final class Omissions {
 
     /** Tells running traces that a message is not delivered. */
     void trace(Message message, Omission why) {
-        if (tracer.isActive()) {
+        if (receiver.isClient() && tracer.isActive()) {
             String reason = why.name().toLowerCase(Locale.ROOT);
             tracer.add(TraceStep.of(
-                    TraceStep.Kind.NOT_SENT, client, message.topic().value(), null, reason));
+                    TraceStep.Kind.NOT_SENT, receiver.id(), message.topic().value(), null, reason));
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -165,6 +166,15 @@ public final class SessionDelivery {
     /** The message that an acknowledgement with this packet id must match; null if there is none. */
     public @Nullable Delivery inFlight(int packetId) {
         return window.get(packetId);
+    }
+
+    /** The client answers a message in flight with an error code. To be called before the message leaves the window. */
+    public void reportRefusal(int packetId, int reasonCode) {
+        Delivery refused = window.get(packetId);
+        if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
+            context.omissions.report(OmittedMessages.refused(message, reasonCode));
+            shared.reportRefusal(packetId, reasonCode);
+        }
     }
 
     /** The caller has checked that an acknowledgement matches {@link #inFlight}. */

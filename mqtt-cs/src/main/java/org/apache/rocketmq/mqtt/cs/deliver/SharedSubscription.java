@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Omission;
+import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
@@ -155,8 +157,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) { // its QoS has just changed
                 waiting.remove();
                 group.returned(this, next, Reason.UNSENT);
-            } else if (context.omissions.check(next.message(), next.expiresAtMillis(), qos, List.of(wanted.options()))
-                    != null) {
+            } else if (isOmitted(next, qos)) {
                 waiting.remove();
                 group.returned(this, next, Reason.TOO_LARGE);
             } else if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
@@ -170,6 +171,18 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         }
         leaveIfIdle();
         return delivered;
+    }
+
+    /** Reports an omission for the group, which ends the message if no other member takes it. */
+    private boolean isOmitted(GroupMessage message, Qos qos) {
+        Omission why =
+                context.omissions.check(message.message(), message.expiresAtMillis(), qos, List.of(wanted.options()));
+        if (why != null) {
+            Delivery.Queued source = message.source();
+            context.omissions.reportForGroup(
+                    message, OmittedMessages.single(source.queue(), source.broker(), source.place(), why));
+        }
+        return why != null;
     }
 
     private void send(GroupMessage message, Qos qos) {
@@ -224,6 +237,14 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             leaveIfIdle();
         }
         return message != null;
+    }
+
+    /** The group must not give a refused message to another member [MQTT5-4.8.2-6]. */
+    void reportRefusal(int packetId, int reasonCode) {
+        GroupMessage message = unacknowledged.get(packetId);
+        if (message != null) {
+            context.omissions.reportForGroup(message, OmittedMessages.refused(message.source(), reasonCode));
+        }
     }
 
     /** The client does not acknowledge a message in time. Returns false if the packet id has another source. */

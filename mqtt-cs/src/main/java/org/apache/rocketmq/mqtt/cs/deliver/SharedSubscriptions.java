@@ -42,6 +42,10 @@ final class SharedSubscriptions implements AckListener {
         all.forEach(SharedSubscription::stall);
     }
 
+    void reportRefusal(int packetId, int reasonCode) {
+        all.forEach(each -> each.reportRefusal(packetId, reasonCode));
+    }
+
     void close() {
         all.forEach(SharedSubscription::close);
         all = List.of();

@@ -188,6 +188,7 @@ final class GroupSession implements Outlet, SessionOwner {
 
     private void subscribe(StartPoint from, SessionWriter opened, SessionDelivery started) {
         if (!ended) {
+            loop.ports().events().subscriptionStarted(name.session(), true, name.filter(), from);
             opened.add(new SessionChange.Subscribed(name.filter(), Qos.EXACTLY_ONCE, queue, from));
             opened.flush(() -> {
                 listener.ready(this, Set.of());
@@ -380,6 +381,7 @@ final class GroupSession implements Outlet, SessionOwner {
             List<SessionChange> unwritten = delivery.withOffsets(writer.close());
             delivery.close();
             if (routed) {
+                loop.ports().events().subscriptionEnded(name.session(), true, name.filter());
                 loop.ports().routes().remove(name.filter());
             }
             ownership.end(unwritten, reason, expirySeconds);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.Locale;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
@@ -30,9 +31,13 @@ final class AckFlow {
         this.tracer = tracer;
     }
 
-    void onPubAck(int packetId) {
+    void onPubAck(int packetId, int reasonCode) {
         if (isValid(PacketType.PUBACK, packetId)) {
-            acknowledged(packetId);
+            if (ReasonCode.isError(reasonCode)) {
+                refused(packetId, reasonCode);
+            } else {
+                acknowledged(packetId);
+            }
             delivery.pubAck(packetId);
         }
     }
@@ -46,7 +51,7 @@ final class AckFlow {
             return;
         }
         if (ReasonCode.isError(reasonCode)) {
-            acknowledged(packetId);
+            refused(packetId, reasonCode);
             delivery.pubComp(packetId);
             return;
         }
@@ -66,6 +71,16 @@ final class AckFlow {
         acks.increment();
         if (tracer.isActive()) {
             tracer.add(TraceStep.ofAcknowledgement(connection.client().id(), packetId));
+        }
+    }
+
+    private void refused(int packetId, int reasonCode) {
+        acks.increment();
+        delivery.reportRefusal(packetId, reasonCode);
+        if (tracer.isActive()) {
+            String detail = String.format(Locale.ROOT, "refused: 0x%02X", reasonCode);
+            tracer.add(new TraceStep(
+                    TraceStep.Kind.ACKNOWLEDGED, connection.client().id(), null, null, packetId, null, detail));
         }
     }
 

@@ -156,6 +156,14 @@ final class SessionEvents {
         }
     }
 
+    /** Also for a resumed session, so that the gateways know all clients that may have got messages of the group. */
+    void joinsGroup(TopicFilter shared) {
+        if (events.areUsed()) {
+            events.subscriptionStarted(
+                    connection.client().id(), connection.client().isStored(), shared, StartPoint.EARLIEST);
+        }
+    }
+
     /** Most clients repeat their subscriptions unchanged, which is not reported. */
     void replaced(Subscription before, Subscription after) {
         boolean isChanged = before.qos() != after.qos()

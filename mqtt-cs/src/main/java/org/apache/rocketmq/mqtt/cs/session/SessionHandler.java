@@ -220,7 +220,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 order.add(packet);
             }
             case PUBREL, SUBSCRIBE, UNSUBSCRIBE, PINGREQ, AUTH -> order.add(packet);
-            case PUBACK -> session.acks.onPubAck(((Packet.Ack) packet).packetId());
+            case PUBACK -> session.acks.onPubAck(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBREC -> session.acks.onPubRec(((Packet.Ack) packet).packetId(), ((Packet.Ack) packet).reasonCode());
             case PUBCOMP -> session.acks.onPubComp(((Packet.Ack) packet).packetId());
             case DISCONNECT -> onDisconnect((Packet.Disconnect) packet);

@@ -274,6 +274,7 @@ final class Subscriptions {
     private void join(SubscriptionState subscription, OrderBy order, Consumer<Throwable> onFailure) {
         GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
         LocalGroup group = loop.node().groups().open(name, GroupOwnership.servicesOf(loop));
+        events.joinsGroup(subscription.filter);
         SharedSubscription joining = delivery.share(group, subscription.wanted);
         if (!subscription.waiting.isEmpty()) {
             joining.awaitConfirmation();
