@@ -14,6 +14,9 @@
 
   <subpackage name="common">
     <allow pkg="org.apache.rocketmq.mqtt.common"/>
+    <subpackage name="http">
+      <allow pkg="com.sun.net.httpserver"/>
+    </subpackage>
     <subpackage name="compare">
       <allow class="jdk.net.ExtendedSocketOptions"/>
     </subpackage>

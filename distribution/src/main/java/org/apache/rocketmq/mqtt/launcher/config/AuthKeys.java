@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.http.Urls;
 
 /** How clients prove their identity. */
 final class AuthKeys {
@@ -151,7 +152,7 @@ final class AuthKeys {
         try {
             URI url = new URI(text);
             boolean isWeb = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            return Optional.of(url).filter(u -> isWeb && u.getHost() != null && u.getUserInfo() == null);
+            return Optional.of(url).filter(u -> isWeb && Urls.hostOf(u) != null && u.getUserInfo() == null);
         } catch (URISyntaxException e) {
             return Optional.empty();
         }
@@ -160,6 +161,6 @@ final class AuthKeys {
     /** Whether the connection is encrypted or stays on this host. */
     static boolean isSecure(URI url) {
         return "https".equals(url.getScheme())
-                || LOOPBACK.matcher(url.getHost()).matches();
+                || LOOPBACK.matcher(String.valueOf(Urls.hostOf(url))).matches();
     }
 }

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
@@ -104,9 +105,9 @@ final class ListenerSettings {
             if (!NAME.matcher(name).matches()
                     || uri.getScheme() == null
                     || !SCHEMES.contains(uri.getScheme())
-                    || uri.getHost() == null
-                    || uri.getPort() < 0
-                    || uri.getPort() > HIGHEST_PORT
+                    || Urls.hostOf(uri) == null
+                    || Urls.portOf(uri) < 0
+                    || Urls.portOf(uri) > HIGHEST_PORT
                     || uri.getUserInfo() != null
                     || uri.getFragment() != null) {
                 refuse(text, "name=tcp|tls|ws|wss://host:port, such as plant=tls://10.0.0.1:8883");
@@ -123,7 +124,7 @@ final class ListenerSettings {
             refuse(text, "a name of its own, not " + name + " once more");
             return;
         }
-        String host = uri.getHost().replaceAll("[\\[\\]]", "");
+        String host = String.valueOf(Urls.hostOf(uri)).replaceAll("[\\[\\]]", "");
         if (new InetSocketAddress(host, 0).isUnresolved()) {
             refuse(text, "an address of this host, or a name for one, not " + host);
             return;
@@ -148,7 +149,7 @@ final class ListenerSettings {
         }
         add(
                 new Source(ListenerKeys.LISTENERS, name),
-                Listener.tcp(name, host, uri.getPort()),
+                Listener.tcp(name, host, Urls.portOf(uri)),
                 uri.getScheme(),
                 path,
                 options);

@@ -156,6 +156,16 @@ final class AccessSettingsTest {
     }
 
     @Test
+    void urlsMayHaveHostsWithUnderscores() {
+        Settings settings = load(Map.of(
+                "MQTT_AUTH", "jwt,http",
+                "MQTT_JWT_KEYS_URL", "https://my_issuer/keys",
+                "MQTT_HTTP_AUTH_URL", "http://my_auth:8080/mqtt"));
+
+        assertThat(settings.warnings()).anyMatch(warning -> warning.contains("passwords can be read on the way"));
+    }
+
+    @Test
     void httpWithoutTlsIsAWarning() {
         assertThat(load(Map.of("MQTT_AUTH", "http", "MQTT_HTTP_AUTH_URL", "http://example.org/auth"))
                         .warnings())

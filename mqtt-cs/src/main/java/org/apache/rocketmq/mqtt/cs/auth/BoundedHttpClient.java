@@ -5,9 +5,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.http.HttpClient;
-import java.net.http.HttpClient.Redirect;
-import java.net.http.HttpClient.Version;
+import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscriber;
@@ -23,6 +22,7 @@ import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
+import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Calls one HTTP service. Limits the duration of a call, including the whole response, and the size of the response.
  * Does not follow redirects, because they could send a secret to another host.
  *
- * <p>Owns one thread, which completes the calls, until {@link #close}. Thread-safe.
+ * <p>Owns the threads that complete the calls, until {@link #close}. Thread-safe.
  */
 final class BoundedHttpClient implements AutoCloseable {
 
@@ -39,21 +39,20 @@ final class BoundedHttpClient implements AutoCloseable {
         System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "3");
     }
 
-    private final HttpClient client;
+    private final HttpEndpoint client;
     private final ExecutorService executor;
     private final Duration timeout;
     private final int maxBytes;
 
-    BoundedHttpClient(String threadName, Duration timeout, int maxBytes) {
+    BoundedHttpClient(URI url, String threadName, Duration timeout, int maxBytes) {
         this.timeout = timeout;
         this.maxBytes = maxBytes;
         this.executor = Executors.newSingleThreadExecutor(new DefaultThreadFactory(threadName, true));
-        this.client = HttpClient.newBuilder()
-                .executor(executor)
-                .version(Version.HTTP_1_1)
-                .followRedirects(Redirect.NEVER)
-                .connectTimeout(timeout)
-                .build();
+        this.client = HttpEndpoint.of(url, executor, threadName + "-request", timeout);
+    }
+
+    HttpRequest.Builder newRequest() {
+        return client.newRequest();
     }
 
     /**
@@ -72,7 +71,7 @@ final class BoundedHttpClient implements AutoCloseable {
     private void send(HttpRequest request, CompletableFuture<HttpResponse<byte[]>> result, boolean mayRepeat) {
         CompletableFuture<HttpResponse<byte[]>> call;
         try {
-            call = client.sendAsync(request, head -> new BoundedBody(maxBytes));
+            call = client.send(request, head -> new BoundedBody(maxBytes));
         } catch (RejectedExecutionException e) { // closed
             result.completeExceptionally(e);
             return;
@@ -94,12 +93,14 @@ final class BoundedHttpClient implements AutoCloseable {
         return cause instanceof IOException
                 && !(cause instanceof ConnectException)
                 && !(cause instanceof HttpTimeoutException)
+                && !(cause instanceof SocketTimeoutException)
                 && !(cause instanceof SSLHandshakeException)
                 && !(cause instanceof TooLongException);
     }
 
     @Override
     public void close() {
+        client.close();
         executor.shutdownNow();
     }
 

@@ -58,8 +58,8 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
 
     HttpAuthenticator(HttpAuthSettings settings, Meters meters, InstantSource clock, Ticker ticker) {
         this.settings = settings;
-        this.requests = requests(settings);
-        this.client = new BoundedHttpClient("mqtt-http-auth", settings.timeout(), MAX_BYTES);
+        this.client = new BoundedHttpClient(settings.url(), "mqtt-http-auth", settings.timeout(), MAX_BYTES);
+        this.requests = requests(client, settings);
         this.permits = new Semaphore(settings.maxPending());
         this.verdicts = Caffeine.newBuilder()
                 .expireAfterWrite(settings.remembered())
@@ -118,11 +118,9 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
                 .build();
     }
 
-    private static HttpRequest.Builder requests(HttpAuthSettings settings) {
-        HttpRequest.Builder requests = HttpRequest.newBuilder(settings.url())
-                .timeout(settings.timeout())
-                .header("Content-Type", "application/json")
-                .header("Accept", "application/json");
+    private static HttpRequest.Builder requests(BoundedHttpClient client, HttpAuthSettings settings) {
+        HttpRequest.Builder requests =
+                client.newRequest().header("Content-Type", "application/json").header("Accept", "application/json");
         if (settings.token().isEmpty()) {
             return requests;
         }

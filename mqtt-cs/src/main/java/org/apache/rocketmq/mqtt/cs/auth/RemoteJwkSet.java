@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.auth;
 import com.nimbusds.jose.jwk.JWKSet;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +58,7 @@ final class RemoteJwkSet implements AutoCloseable {
     RemoteJwkSet(URI url, Duration refresh, Scheduler scheduler, Meters meters, LongSupplier nanoClock) {
         this.url = url;
         this.reader = new JwkSetReader(url.toString(), meters);
-        this.client = new BoundedHttpClient("mqtt-jwt-keys", TIMEOUT, MAX_BYTES);
+        this.client = new BoundedHttpClient(url, "mqtt-jwt-keys", TIMEOUT, MAX_BYTES);
         this.nanoClock = nanoClock;
         this.good = meters.counter("mqtt_auth_keys_refreshes", "result", "good");
         this.bad = meters.counter("mqtt_auth_keys_refreshes", "result", "bad");
@@ -77,20 +76,15 @@ final class RemoteJwkSet implements AutoCloseable {
 
     private CompletableFuture<Void> load() {
         requestedAt = nanoClock.getAsLong();
-        return client.send(HttpRequest.newBuilder(url).timeout(TIMEOUT).build())
-                .thenAccept(this::use)
-                .exceptionally(fault -> {
-                    bad.increment();
-                    String message = String.valueOf(GatewayException.of(fault).getMessage());
-                    if (!message.equals(problem)) {
-                        problem = message;
-                        LOG.error(
-                                "keys for tokens cannot be loaded from {}, the previous ones stay in use: {}",
-                                url,
-                                message);
-                    }
-                    return null;
-                });
+        return client.send(client.newRequest().build()).thenAccept(this::use).exceptionally(fault -> {
+            bad.increment();
+            String message = String.valueOf(GatewayException.of(fault).getMessage());
+            if (!message.equals(problem)) {
+                problem = message;
+                LOG.error("keys for tokens cannot be loaded from {}, the previous ones stay in use: {}", url, message);
+            }
+            return null;
+        });
     }
 
     private void use(HttpResponse<byte[]> response) {

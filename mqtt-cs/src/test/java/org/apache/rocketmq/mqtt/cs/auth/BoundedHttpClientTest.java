@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +27,8 @@ final class BoundedHttpClientTest {
     private static final String ANSWER = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
 
     private final ServerSocket service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final BoundedHttpClient calls = new BoundedHttpClient("calls-of-test", PATIENCE, 1_000);
+    private final BoundedHttpClient calls = new BoundedHttpClient(
+            URI.create("http://127.0.0.1:" + service.getLocalPort() + "/"), "calls-of-test", PATIENCE, 1_000);
     private final AtomicInteger questions = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
 
@@ -75,9 +75,7 @@ final class BoundedHttpClientTest {
     }
 
     private CompletableFuture<HttpResponse<byte[]>> ask() {
-        URI url = URI.create("http://127.0.0.1:" + service.getLocalPort() + "/");
-        return calls.send(
-                HttpRequest.newBuilder(url).POST(BodyPublishers.ofString("?")).build());
+        return calls.send(calls.newRequest().POST(BodyPublishers.ofString("?")).build());
     }
 
     @Test

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpClient.Redirect;
-import java.net.http.HttpClient.Version;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -14,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
+import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends events as "HTTP 1.1 Web Hooks for Event Delivery" 1.0.2 describes, after it has asked the receiver for
- * permission. Does not follow redirects. Owns one thread until {@link #close}; any thread.
+ * permission. Does not follow redirects. Owns its threads until {@link #close}; any thread.
  */
 final class WebhookClient implements AutoCloseable {
 
@@ -41,7 +40,7 @@ final class WebhookClient implements AutoCloseable {
     private final WebhookSignature signature;
     private final AllowedRate rate;
     private final ExecutorService executor;
-    private final HttpClient client;
+    private final HttpEndpoint client;
     private final LogThrottle log = new LogThrottle(System::nanoTime);
     /** The receiver has given permission, or has accepted an event without being asked to permit it. */
     private volatile boolean isPermitted;
@@ -51,17 +50,12 @@ final class WebhookClient implements AutoCloseable {
         this.rate = rate;
         this.signature = WebhookSignature.of(settings.secret());
         this.executor = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-webhook"));
-        this.client = HttpClient.newBuilder()
-                .executor(executor)
-                .version(Version.HTTP_1_1)
-                .followRedirects(Redirect.NEVER)
-                .connectTimeout(TIMEOUT)
-                .build();
+        this.client = HttpEndpoint.of(settings.url(), executor, "mqtt-webhook-request", TIMEOUT);
     }
 
     /** Completes with null if the event was not sent, because the allowed rate is used up. */
     CompletableFuture<@Nullable HttpResponse<Void>> send(CloudEvent event) {
-        return CompletableFuture.completedFuture(settings.url().getHost())
+        return CompletableFuture.completedFuture(Urls.hostOf(settings.url()))
                 .thenCompose(host -> CompletableFuture.runAsync(() -> WebhookAddress.check(host), executor))
                 .thenCompose(checked -> isPermitted ? CompletableFuture.completedFuture(null) : askForPermission())
                 .thenCompose(answer -> answer == null && rate.tryRequest()
@@ -127,14 +121,13 @@ final class WebhookClient implements AutoCloseable {
     }
 
     private HttpRequest.Builder requestTo() {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(settings.url()).timeout(TIMEOUT).header(REQUEST_ORIGIN, ORIGIN);
+        HttpRequest.Builder request = client.newRequest().header(REQUEST_ORIGIN, ORIGIN);
         return settings.token().isEmpty() ? request : request.header("Authorization", "Bearer " + settings.token());
     }
 
     /** The time-out of a request ends with the headers of the answer, so the body needs another. */
     private CompletableFuture<HttpResponse<Void>> exchange(HttpRequest request) {
-        CompletableFuture<HttpResponse<Void>> answer = client.sendAsync(request, BodyHandlers.discarding());
+        CompletableFuture<HttpResponse<Void>> answer = client.send(request, BodyHandlers.discarding());
         return answer.copy()
                 .orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .whenComplete((response, fault) -> answer.cancel(true));
@@ -142,6 +135,7 @@ final class WebhookClient implements AutoCloseable {
 
     @Override
     public void close() {
+        client.close();
         executor.shutdownNow();
     }
 }

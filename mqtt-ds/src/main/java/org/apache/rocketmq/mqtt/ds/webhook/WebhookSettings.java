@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.webhook;
 
 import java.net.URI;
+import org.apache.rocketmq.mqtt.common.http.Urls;
 
 /**
  * Where events are sent.
@@ -19,6 +20,6 @@ public record WebhookSettings(URI url, String secret, boolean requiresPermission
     /** Omits the secret, the token, and the URL, which may contain one. */
     @Override
     public String toString() {
-        return "WebhookSettings[host=" + url.getHost() + "]";
+        return "WebhookSettings[host=" + Urls.hostOf(url) + "]";
     }
 }
