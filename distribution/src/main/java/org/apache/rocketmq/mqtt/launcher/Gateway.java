@@ -24,6 +24,10 @@ import org.springframework.util.ClassUtils;
 /** A gateway, as a process ({@link #main}) or inside another program. It owns all its parts from start to close. */
 public final class Gateway implements Launch.Part {
 
+    static {
+        CommonPool.keep();
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
     private final AnnotationConfigApplicationContext context;

@@ -64,20 +64,9 @@ final class Launch {
         }
     }
 
-    /**
-     * With fewer than three processors, Java starts a thread for each asynchronous step of a {@code CompletableFuture}. A
-     * follower of the Raft library has such a step for each log entry.
-     */
-    private static void keepCommonPool() {
-        if (Runtime.getRuntime().availableProcessors() < 3) {
-            System.getProperties().putIfAbsent("java.util.concurrent.ForkJoinPool.common.parallelism", "2");
-        }
-    }
-
     /** Returns only when the process ends. */
     static void run(String name, String[] args, Function<Folders, Part> start) throws InterruptedException {
         ownsProcess = true;
-        keepCommonPool();
         long begin = System.nanoTime();
         CountDownLatch stopped = new CountDownLatch(1);
         try {

@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class MetaMain implements Launch.Part {
 
+    static {
+        CommonPool.keep();
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(MetaMain.class);
 
     private final MemberSettings settings;
