@@ -9,19 +9,30 @@ package org.apache.rocketmq.mqtt.cs;
  * @param hidesDenials whether a denied subscription gets the reason code 0x80 instead of 0x87
  * @param mergesOverlaps whether an MQTT 5.0 client gets one copy of a message for all its matching subscriptions
  * @param receiveMaximum messages of QoS 2 that an MQTT 5.0 client may send before it releases the first
+ * @param hasPrivateP2p whether a retained message that addresses one client is kept from other subscribers
  */
 public record ProtocolOptions(
         AliasOffer aliasOffer,
         boolean endsEmptyGroups,
         boolean hidesDenials,
         boolean mergesOverlaps,
-        int receiveMaximum) {
+        int receiveMaximum,
+        boolean hasPrivateP2p) {
 
     /** Most packet ids of QoS 2 that a persistent session stores. */
     public static final int MAX_UNRELEASED = 16_384;
 
     public static final ProtocolOptions DEFAULT =
             new ProtocolOptions(AliasOffer.AUTO, false, false, false, MAX_UNRELEASED);
+
+    public ProtocolOptions(
+            AliasOffer aliasOffer,
+            boolean endsEmptyGroups,
+            boolean hidesDenials,
+            boolean mergesOverlaps,
+            int receiveMaximum) {
+        this(aliasOffer, endsEmptyGroups, hidesDenials, mergesOverlaps, receiveMaximum, false);
+    }
 
     /** Which MQTT 5.0 clients get a Topic Alias Maximum in their CONNACK. */
     public enum AliasOffer {

@@ -174,7 +174,7 @@ public final class DataServer implements AutoCloseable {
                 settings.defaultParentTopic(),
                 Set.copyOf(ownTopics()),
                 meters);
-        QueueDirectory queues = new QueueDirectory(routes);
+        QueueDirectory queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
         buckets = new BucketUse(
                 bookmarks, () -> gateways.nodes().allSupport(Feature.BUCKETS), scheduler, System::nanoTime);

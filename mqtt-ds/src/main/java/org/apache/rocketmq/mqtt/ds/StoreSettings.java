@@ -32,6 +32,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param deliverFromMemory whether subscribers get messages before they are read back from the broker
  * @param brokerChoice which messages are stored on the same broker
  * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
+ * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -54,7 +55,8 @@ public record StoreSettings(
         boolean awaitSlave,
         boolean deliverFromMemory,
         BrokerChoice brokerChoice,
-        int maxFileLightQueues) {
+        int maxFileLightQueues,
+        boolean hasPrivateP2p) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -75,6 +77,54 @@ public record StoreSettings(
         atLeast("pendingMemory in bytes", pendingMemory, 1 << 16);
         atLeast("sweepInterval in ms", sweepInterval.toMillis(), 1);
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
+    }
+
+    /** Subscribers also get the messages that address one client. */
+    public StoreSettings(
+            List<String> nameServers,
+            ClusterAccess access,
+            String defaultParentTopic,
+            String dispatchTopic,
+            String retryTopic,
+            String notifyRetryTopic,
+            Set<String> reservedTopics,
+            boolean autoCreateTopics,
+            int topicQueues,
+            Set<String> feedTopics,
+            Duration sendTimeout,
+            Duration storeTimeout,
+            Duration pullHold,
+            long windowMemory,
+            long pendingMemory,
+            Duration sweepInterval,
+            Duration refreshInterval,
+            boolean awaitSlave,
+            boolean deliverFromMemory,
+            BrokerChoice brokerChoice,
+            int maxFileLightQueues) {
+        this(
+                nameServers,
+                access,
+                defaultParentTopic,
+                dispatchTopic,
+                retryTopic,
+                notifyRetryTopic,
+                reservedTopics,
+                autoCreateTopics,
+                topicQueues,
+                feedTopics,
+                sendTimeout,
+                storeTimeout,
+                pullHold,
+                windowMemory,
+                pendingMemory,
+                sweepInterval,
+                refreshInterval,
+                awaitSlave,
+                deliverFromMemory,
+                brokerChoice,
+                maxFileLightQueues,
+                false);
     }
 
     /** With the default budget of light queues. */

@@ -21,6 +21,10 @@ final class AclKeys {
             .key("hideSubscribeDenials", "false", Syntax.flag())
             .describe(
                     "Whether MQTT 5.0 clients get the reason code 0x80 (unspecified error) instead of 0x87 (not authorized) for a denied subscription.");
+    static final Key<Boolean> PRIVATE_P2P = AUTHORIZATION
+            .key("privateP2pMessages", "false", Syntax.flag())
+            .describe(
+                    "Whether a message to `{parent topic}/p2p/{client id}` reaches only that client, and no subscriber of `#` or other filters; the shipped `conf/service.conf` sets `true`.");
     static final Key<Set<String>> CLOSED_TOPICS = AUTHORIZATION
             .key("closedTopics", "", Syntax.topics())
             .describe("RocketMQ topics that clients can neither publish to nor receive messages from.");

@@ -233,7 +233,8 @@ public record Settings(
                     case "topic" -> BrokerChoice.TOPIC;
                     default -> BrokerChoice.FIRST_LEVEL;
                 },
-                checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES));
+                checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES),
+                checked.get(AclKeys.PRIVATE_P2P));
     }
 
     private static ConnectSettings connect(Validation checked, List<Listener> listeners) {
@@ -256,7 +257,8 @@ public record Settings(
                 checked.get(LimitKeys.END_EMPTY_GROUPS),
                 checked.get(AclKeys.HIDE_DENIALS),
                 checked.get(LimitKeys.MERGE_OVERLAPS),
-                checked.get(LimitKeys.RECEIVE_MAXIMUM));
+                checked.get(LimitKeys.RECEIVE_MAXIMUM),
+                checked.get(AclKeys.PRIVATE_P2P));
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
         settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);

@@ -19,12 +19,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class GeneratedConfigurationTest {
 
     private static final int LINE_WIDTH = 120;
+
+    /** Values for new installations. The defaults are for configurations of earlier releases. */
+    private static final Map<Key<?>, String> SHIPPED = Map.of(AclKeys.PRIVATE_P2P, "true");
+
     private static final String HEADER = """
             # SPDX-License-Identifier: Apache-2.0
             #
             # %s
             #
-            # Each key is shown with its default. To change a value, remove the # before the key, and start the gateway again.
+            # A key after # is shown with its default. To change a value, remove the #, and start the gateway again.
             # Environment variables override this file: MQTT_MAX_CONN overrides maxConn. More: docs/configuration.md
             """;
 
@@ -106,7 +110,8 @@ final class GeneratedConfigurationTest {
     private static String sample(Key<?> key) {
         String values = values(key);
         String comment = plain(key.description()) + (values.equals("any text") ? "" : " (" + values + ")");
-        return wrap(comment) + "#" + key.name() + "=" + key.fallback() + "\n";
+        return wrap(comment) + (SHIPPED.containsKey(key) ? "" : "#") + key.name() + "="
+                + SHIPPED.getOrDefault(key, key.fallback()) + "\n";
     }
 
     private static String plain(String markdown) {

@@ -15,6 +15,8 @@ public record TopicName(String value) implements Comparable<TopicName> {
      */
     public static final String REPLY_PREFIX = "$reply/";
 
+    private static final String CLIENT_LEVEL = "/p2p/";
+
     /** @throws IllegalArgumentException if {@link #fault} reports a fault */
     public TopicName {
         MqttText.require("topic name", fault(value));
@@ -44,6 +46,16 @@ public record TopicName(String value) implements Comparable<TopicName> {
     /** Whether messages go to a waiting RocketMQ producer and are neither stored nor delivered to subscribers. */
     public boolean isReply() {
         return value.startsWith(REPLY_PREFIX);
+    }
+
+    /** The client of a point-to-point message: everything after {@code {first}/p2p/}; null for other topics. */
+    public @Nullable ClientId addressee() {
+        int slash = value.indexOf('/');
+        if (slash < 0 || !value.startsWith(CLIENT_LEVEL, slash)) {
+            return null;
+        }
+        String client = value.substring(slash + CLIENT_LEVEL.length());
+        return ClientId.fault(client) == null ? new ClientId(client) : null;
     }
 
     /** Keeps hash maps fast when clients choose topics with equal {@link String#hashCode}. */

@@ -137,7 +137,10 @@ final class SubscribeFlow {
         if (connection.hasEnded()) {
             return;
         }
-        RetainedSender.Prefetch prefetch = delivery.prefetchRetained(retained);
+        RetainedSender.Prefetch prefetch = delivery.prefetchRetained(
+                settings.protocol().hasPrivateP2p()
+                        ? new OwnRetainedMessages(retained, connection.client().id())
+                        : retained);
         Set<SubscriptionState> added = new HashSet<>(1); // the packet may repeat a filter
         for (Request request : pending.requests) {
             SubscriptionState subscription = request.subscription;

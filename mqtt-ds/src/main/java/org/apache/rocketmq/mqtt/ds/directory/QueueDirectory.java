@@ -11,10 +11,16 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the light queues for a message: one for each subscribed filter that matches its topic. Thread-safe. */
-public record QueueDirectory(RouteTable routes) {
+/**
+ * Finds the light queues for a message: one for each subscribed filter that matches its topic. Thread-safe.
+ *
+ * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
+ */
+public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
 
-    private static final String CLIENT_LEVEL = "/p2p/";
+    public QueueDirectory(RouteTable routes) {
+        this(routes, false);
+    }
 
     /** The queues of all matching subscribed filters, and the direct queue of the client in the topic, if any. */
     public Set<QueueName> queuesFor(TopicName topic) {
@@ -26,8 +32,12 @@ public record QueueDirectory(RouteTable routes) {
         return queues;
     }
 
-    /** The queues of all subscribed filters that match a topic. */
+    /** The queues of all subscribed filters that get the messages of a topic. */
     public Set<QueueName> routedTo(TopicName topic) {
+        return hasPrivateP2p && topic.addressee() != null ? new LinkedHashSet<>() : matching(topic);
+    }
+
+    private Set<QueueName> matching(TopicName topic) {
         Set<QueueName> queues = new LinkedHashSet<>();
         routes.match(topic, filter -> queues.add(LmqNames.of(filter)));
         return queues;
@@ -42,23 +52,12 @@ public record QueueDirectory(RouteTable routes) {
         TopicFilter filter = LmqNames.filterOf(queue);
         return filter != null
                 && (TopicName.fault(filter.value()) != null
-                        || routedTo(new TopicName(filter.value())).contains(queue));
+                        || matching(new TopicName(filter.value())).contains(queue));
     }
 
     /** The direct queue of the client in {@code {first}/p2p/{clientId}}; null if there is none or it is not known. */
     public @Nullable QueueName directQueue(TopicName topic) {
-        ClientId client = addressee(topic);
+        ClientId client = topic.addressee();
         return client == null || !routes.hasPeer(client) ? null : LmqNames.ofDirectQueue(client);
-    }
-
-    /** The client id in a topic: everything after {@code {first}/p2p/}; null if none. */
-    static @Nullable ClientId addressee(TopicName topic) {
-        String text = topic.value();
-        int slash = text.indexOf('/');
-        if (slash < 0 || !text.startsWith(CLIENT_LEVEL, slash)) {
-            return null;
-        }
-        String client = text.substring(slash + CLIENT_LEVEL.length());
-        return ClientId.fault(client) == null ? new ClientId(client) : null;
     }
 }

@@ -4,7 +4,10 @@ package org.apache.rocketmq.mqtt.ds.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +28,20 @@ final class QueueDirectoryTest {
         }
     }
 
+    @Test
+    void keepsMessagesToOneClientFromSubscribersOnlyIfTheyArePrivate() {
+        InMemoryRoutes routes = new InMemoryRoutes();
+        TopicFilter all = new TopicFilter("#");
+        routes.add(all).toCompletableFuture().join();
+        TopicName addressed = new TopicName("first/p2p/device");
+
+        assertThat(new QueueDirectory(routes, false).queuesFor(addressed)).containsExactly(LmqNames.of(all));
+        assertThat(new QueueDirectory(routes, true).queuesFor(addressed)).isEmpty();
+        assertThat(new QueueDirectory(routes, true).queuesFor(new TopicName("first/p2p")))
+                .containsExactly(LmqNames.of(all));
+    }
+
     private static @Nullable ClientId addressee(String topic) {
-        return QueueDirectory.addressee(new TopicName(topic));
+        return new TopicName(topic).addressee();
     }
 }
