@@ -35,6 +35,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
@@ -290,6 +291,30 @@ final class MessageHistoryTest {
                             assertThat(found.isFromGateway()).isFalse();
                             assertThat(found.queues()).isEmpty();
                         }));
+    }
+
+    @Test
+    void anOffsetTellsMessagesWithTheSameKeyApart() throws Exception {
+        createParent();
+        MessageExt message = new MessageExt();
+        message.setTopic(parent);
+        message.putUserProperty(MessageProperties.TOPIC, topic);
+        MessageQueue queue = new MessageQueue(parent, SharedRocketMq.get().brokerName(), 0);
+        List<String> ids = new ArrayList<>();
+        for (String payload : numbers(0, 3)) {
+            message.setBody(payload.getBytes(StandardCharsets.UTF_8));
+            long offset = service.send(message, queue).getQueueOffset(); // it keeps its key
+            ids.add(parent + '.' + MessageCodec.uniqueKey(message) + "-at-" + offset);
+        }
+
+        await().atMost(20, SECONDS).untilAsserted(() -> {
+            for (int i = 0; i < ids.size(); i++) {
+                assertThat(done(gateway.server.archive().find(ids.get(i)))
+                                .map(found -> found.message().payload().utf8()))
+                        .hasValue(Integer.toString(i));
+            }
+        });
+        assertThat(done(gateway.server.archive().find(ids.get(2) + "000"))).isEmpty();
     }
 
     @Test

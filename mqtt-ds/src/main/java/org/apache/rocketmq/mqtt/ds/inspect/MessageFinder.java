@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,8 @@ import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -30,6 +33,9 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
 
     /** The key in {@link Reference#idOfPart}. */
     private static final Pattern PART = Pattern.compile("([0-9a-fA-F]{32})-([0-9]{1,2})");
+
+    /** The key in {@link QueueEntries#idWithOffset}. */
+    private static final Pattern WITH_OFFSET = Pattern.compile("(.+)-at-([0-9]{1,18})");
 
     /** With the default of the key {@code dispatchTopic}. */
     public MessageFinder(Cluster cluster, ParentTopics parents) {
@@ -55,6 +61,11 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
         String topic = id.substring(0, dot);
         String key = id.substring(dot + 1);
         CompletionStage<Optional<Found>> found = find(topic, key, this::read);
+        Matcher exact = WITH_OFFSET.matcher(key);
+        if (exact.matches()) {
+            long offset = Long.parseLong(exact.group(2));
+            return either(found, find(topic, exact.group(1), (broker, any) -> readAtOffset(broker, any, offset)));
+        }
         Matcher part = PART.matcher(key);
         if (!part.matches()) {
             return found;
@@ -113,6 +124,26 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
             return found.isEmpty() || reference == null
                     ? CompletableFuture.completedStage(found)
                     : referenced(found.get(), broker, reference).thenApply(Optional::of);
+        });
+    }
+
+    /** The message at an offset of the consume queue, if it has the same key as the one at a position. */
+    private CompletionStage<Optional<Found>> readAtOffset(Broker broker, long position, long offset) {
+        return cluster.calls().messageAt(broker, position).thenCompose(any -> {
+            if (any.isEmpty()) {
+                return CompletableFuture.completedStage(Optional.empty());
+            }
+            String key = MessageCodec.uniqueKey(any.get());
+            QueueAddress queue =
+                    new QueueAddress(broker, any.get().getTopic(), any.get().getQueueId());
+            return cluster.calls()
+                    .pull(queue, PullFilter.ALL, offset, 1, 0)
+                    .thenCompose(pulled -> pulled.messages().stream()
+                            .filter(each -> each.getQueueOffset() == offset
+                                    && Objects.equals(key, MessageCodec.uniqueKey(each)))
+                            .findFirst()
+                            .map(each -> read(broker, broker.positionOf(each.getCommitLogOffset())))
+                            .orElseGet(() -> CompletableFuture.completedStage(Optional.empty())));
         });
     }
 

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
@@ -54,7 +55,22 @@ final class QueueEntries {
 
     /** Empty if the message is not delivered. */
     static Optional<Entry> entryOf(Broker broker, MessageExt stored) {
-        return entryOf(broker, stored, null, broker.positionOf(stored.getCommitLogOffset()));
+        String id = mayShareKey(broker, stored) ? idWithOffset(stored) : null;
+        return entryOf(broker, stored, id, broker.positionOf(stored.getCommitLogOffset()));
+    }
+
+    /** Tells a message from others in its consume queue that have the same unique key. */
+    static String idWithOffset(MessageExt stored) {
+        return MessageCodec.idOf(stored.getTopic(), stored.getProperties()) + "-at-" + stored.getQueueOffset();
+    }
+
+    /** Brokers before RocketMQ 5.5 may give all messages of a producer's batch the unique key of the batch. */
+    private static boolean mayShareKey(Broker broker, MessageExt stored) {
+        return !MessageCodec.isFromGateway(stored)
+                && MessageCodec.indexedQueues(stored).isEmpty()
+                && BrokerVersion.parse(broker.capabilities().version())
+                        .map(version -> version.isBefore(5, 5, 0))
+                        .orElse(true);
     }
 
     /** @param id null if the id of the message itself leads to this entry */
