@@ -58,7 +58,8 @@ public final class Gateway implements Launch.Part {
             Gateway gateway = new Gateway(context, settings);
             gateway.storeWarnings().forEach(LOG::warn);
             GatewayState state = context.getBean(GatewayState.class);
-            state.servesClients(context.getBean(MqttServer.class).clients());
+            MqttServer server = context.getBean(MqttServer.class);
+            state.servesClients(server.clients(), server.subscriptions());
             state.serve(gateway.urls());
             return gateway;
         } catch (RuntimeException e) {

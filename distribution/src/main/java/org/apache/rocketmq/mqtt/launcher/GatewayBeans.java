@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +21,11 @@ import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.history.History;
+import org.apache.rocketmq.mqtt.api.history.Refusals;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.history.TracedEvents;
 import org.apache.rocketmq.mqtt.api.history.Traces;
+import org.apache.rocketmq.mqtt.api.history.Traffic;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -45,8 +48,10 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.access.TopicLimits;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
@@ -72,6 +77,7 @@ import org.springframework.context.annotation.DependsOn;
 class GatewayBeans {
 
     private static final long BAN_CHECK_MILLIS = 60_000;
+    private static final long FIGURES_MILLIS = 1_000;
 
     @Bean(destroyMethod = "close")
     PrometheusMeters prometheus() {
@@ -325,9 +331,29 @@ class GatewayBeans {
             GatewayState stage,
             GatewayPages pages,
             DataServer dataServer,
+            Settings settings,
+            Metadata metadata,
+            Authorizer authorizer,
+            Optional<EventPublisher> publisher,
             PrometheusMeters meters) {
-        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        return new SelfReport(durableState.nodeName(), now, stage, pages, dataServer, meters);
+        SystemReport system =
+                new SystemReport(Instant.now(), settings, dataServer, metadata, publisher.orElse(null), meters);
+        return new SelfReport(
+                durableState.nodeName(),
+                system,
+                AccessReport.of(settings, authorizer, stage),
+                stage,
+                pages,
+                dataServer,
+                meters);
+    }
+
+    @Bean
+    Traffic traffic(ClientEvents clientEvents, DataServer dataServer) {
+        Traffic traffic = new Traffic(
+                new Refusals(clientEvents, System::currentTimeMillis), new TopicActivity(System::currentTimeMillis));
+        dataServer.observeServices(topic -> traffic.topics().add(topic, null));
+        return traffic;
     }
 
     @Bean(destroyMethod = "close")
@@ -349,6 +375,7 @@ class GatewayBeans {
             Bans bans,
             History history,
             Traces traces,
+            Traffic traffic,
             ThreadScheduler scheduler) {
         Map<String, Caller> callers = new HashMap<>();
         if (!settings.admin().token().isEmpty()) { // monitoring systems have it
@@ -357,7 +384,9 @@ class GatewayBeans {
         callers.put(localToken.secret(), new Caller("local", Role.ADMIN));
         Tokens tokens = new Tokens(settings.apiTokens(), callers, InstantSource.system());
         Scheduler.RepeatingTask unused = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), tokens::reload);
-        return new Api(
+        Path folder = durableState.nodeFolder().path();
+        ClientLimits limits = settings.connect().clientLimits();
+        Api api = new Api(
                 new ApiPorts(
                         nodes,
                         peers,
@@ -377,10 +406,24 @@ class GatewayBeans {
                                 dataServer.redelivery(),
                                 routeTable,
                                 authorizer,
-                                settings.store().defaultParentTopic()),
+                                settings.store().defaultParentTopic(),
+                                dataServer.search(),
+                                topic -> TopicLimits.expectedFor(topic, limits)),
                         history,
-                        traces),
-                new Access(tokens, bans, new AuditLog(durableState.nodeName(), InstantSource.system())));
+                        traces,
+                        new ApiPorts.Insight(
+                                stage::subscriptions,
+                                traffic.refusals(),
+                                traffic.topics(),
+                                selfReport.system(),
+                                selfReport.access(),
+                                folder.resolve("charts"))),
+                new Access(
+                        tokens,
+                        bans,
+                        new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), InstantSource.system())));
+        Scheduler.RepeatingTask unusedFigures = scheduler.every(FIGURES_MILLIS, api::recordFigures);
+        return api;
     }
 
     @Bean
@@ -400,9 +443,11 @@ class GatewayBeans {
             Peering peering,
             Nodes nodes,
             GatewayState stage,
+            Traffic traffic,
             WarmUp warmUp) {
         warmUp.await();
         MqttServer server = new MqttServer(settings.connect(), ports, clientLoops);
+        server.observe(traffic);
         stage.guardedBy(server::guardStatus);
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -14,8 +15,10 @@ final class GatewayState {
     private volatile List<String> urls = List.of();
     private volatile Supplier<String> guard = () -> "connections=0";
     private volatile Supplier<List<String>> groups = List::of;
-    private volatile @Nullable ConnectedClients clients;
+    private volatile @Nullable Served served;
     private volatile boolean draining;
+
+    private record Served(ConnectedClients clients, LocalSubscriptions subscriptions) {}
 
     /** Clients can connect to these addresses from now on. */
     void serve(List<String> mqttUrls) {
@@ -33,13 +36,22 @@ final class GatewayState {
     }
 
     /** @param connected the clients of this gateway, from now on */
-    void servesClients(ConnectedClients connected) {
-        clients = connected;
+    void servesClients(ConnectedClients connected, LocalSubscriptions subscriptions) {
+        served = new Served(connected, subscriptions);
     }
 
     /** @throws GatewayException of category RETRY while the gateway starts */
     ConnectedClients clients() {
-        ConnectedClients connected = clients;
+        return served().clients;
+    }
+
+    /** Throws as {@link #clients} does. */
+    LocalSubscriptions subscriptions() {
+        return served().subscriptions;
+    }
+
+    private Served served() {
+        Served connected = served;
         if (connected == null) {
             throw new GatewayException(Category.RETRY, "the gateway is starting (expected: try again)");
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
@@ -14,7 +14,8 @@ import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 /** Describes this gateway for the REST API, anew for each request. */
 record SelfReport(
         String name,
-        Instant startedAt,
+        SystemReport system,
+        AccessReport access,
         GatewayState stage,
         GatewayPages pages,
         DataServer dataServer,
@@ -35,7 +36,7 @@ record SelfReport(
                 state,
                 now.ready() ? null : isDrained ? "drained: no clients are left, it can be stopped" : now.reason(),
                 Version.text(),
-                startedAt,
+                system.startedAt().truncatedTo(ChronoUnit.SECONDS),
                 stage.urls(),
                 connections,
                 dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish",
@@ -50,6 +51,7 @@ record SelfReport(
                                 problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
                 ofMetadata,
+                Stream.concat(system.warnings(), access.warnings()).toList(),
                 meters.totals());
     }
 }

@@ -48,6 +48,20 @@ final class UsersFile {
         return Files.exists(path) && change(user, null);
     }
 
+    /** Reads only the names, so it is quick also for many users. */
+    List<String> names() throws IOException {
+        return FileText.of(Files.readAllBytes(path))
+                .lines()
+                .map(String::strip)
+                .filter(UsersFile::isUser)
+                .map(Users::nameIn)
+                .toList();
+    }
+
+    private static boolean isUser(String line) {
+        return !line.isEmpty() && !line.startsWith("#");
+    }
+
     /** @param line new line of the user; null: delete the user */
     @SuppressWarnings("try") // the lock is only held
     private boolean change(String user, @Nullable String line) throws IOException {
@@ -87,7 +101,7 @@ final class UsersFile {
     private static int indexOf(String user, List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
-            if (!line.isEmpty() && !line.startsWith("#") && Users.nameIn(line).equals(user)) {
+            if (isUser(line) && Users.nameIn(line).equals(user)) {
                 return i;
             }
         }

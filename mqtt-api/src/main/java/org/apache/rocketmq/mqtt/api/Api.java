@@ -4,10 +4,14 @@ package org.apache.rocketmq.mqtt.api;
 import io.netty.channel.ChannelPipeline;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Access;
+import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiRoutes;
 import org.apache.rocketmq.mqtt.api.http.Dispatcher;
 import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
@@ -15,7 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 
 /**
- * The REST API of a gateway. Owns the threads {@code mqtt-api}, which exist only while there are requests. The caller
+ * The REST API of a gateway. Owns the threads {@code mqtt-api}. The caller
  * accepts the connections.
  */
 public final class Api implements AutoCloseable {
@@ -33,6 +37,8 @@ public final class Api implements AutoCloseable {
             new ArrayBlockingQueue<>(MAX_WAITING),
             DaemonThreads.named("mqtt-api"));
     private final GatewayCalls calls;
+    private final TopicActivity topics;
+    private final ChartRecorder charts;
     private final List<Route> routes;
     private final HttpPipeline pipeline;
 
@@ -40,12 +46,21 @@ public final class Api implements AutoCloseable {
     public Api(ApiPorts ports, Access access) {
         threads.allowCoreThreadTimeOut(true);
         calls = new GatewayCalls(ports.nodes(), ports.peers(), threads);
-        routes = Resources.routes(ports, access, calls);
+        topics = ports.insight().topics();
+        charts = new ChartRecorder(
+                ports.insight().chartFolder(), new OwnMeters(ports)::read, calls, threads, System::currentTimeMillis);
+        routes = new Resources(ports, calls).routes(access, charts);
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(routes, access.tokens(), access.audit(), threads)));
     }
 
     List<Route> routes() {
         return routes;
+    }
+
+    /** Records the figures for charts and rates when they are due. To be called every second or two; does not block. */
+    public CompletionStage<Void> recordFigures() {
+        CompletionStage<Void> recorded = threads.isShutdown() ? null : charts.recordIfDue();
+        return recorded == null ? CompletableFuture.completedStage(null) : recorded.thenRun(topics::update);
     }
 
     /** Lets the API answer its requests on a connection. */

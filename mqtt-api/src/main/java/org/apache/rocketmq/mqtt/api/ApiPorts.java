@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.history.History;
+import org.apache.rocketmq.mqtt.api.history.Refusals;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.history.Traces;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -19,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the API needs from the other parts of a gateway.
@@ -42,12 +52,67 @@ public record ApiPorts(
         Supplier<CompletionStage<Totals>> totals,
         Messages messages,
         History history,
-        Traces traces) {
+        Traces traces,
+        Insight insight) {
+
+    /** @deprecated use the constructor with all ports */
+    @Deprecated
+    public ApiPorts(
+            Nodes nodes,
+            Peers peers,
+            ClientDirectory directory,
+            Supplier<ConnectedClients> clients,
+            LightQueues queues,
+            StoredQueues storedQueues,
+            Supplier<GatewayReport> report,
+            Consumer<Boolean> draining,
+            Predicate<String> forgetBroker,
+            Supplier<CompletionStage<Totals>> totals,
+            Messages messages,
+            History history,
+            Traces traces) {
+        this(
+                nodes,
+                peers,
+                directory,
+                clients,
+                queues,
+                storedQueues,
+                report,
+                draining,
+                forgetBroker,
+                totals,
+                messages,
+                history,
+                traces,
+                new Insight(
+                        () -> MissingPorts.of(LocalSubscriptions.class),
+                        new Refusals(ClientEvents.UNUSED, System::currentTimeMillis),
+                        new TopicActivity(System::currentTimeMillis),
+                        MissingPorts.of(SystemSource.class),
+                        MissingPorts.of(AccessSource.class),
+                        Path.of("charts")));
+    }
+
+    /**
+     * What the API needs for its view of the whole system.
+     *
+     * @param subscriptions fails while the gateway starts
+     * @param chartFolder of this gateway only; need not exist
+     */
+    public record Insight(
+            Supplier<LocalSubscriptions> subscriptions,
+            Refusals refusals,
+            TopicActivity topics,
+            SystemSource system,
+            AccessSource access,
+            Path chartFolder) {}
 
     /**
      * What the API needs for messages.
      *
      * @param directTopic first level of the topics for messages to one client
+     * @param topicLimits returns what is expected in place of a topic that exceeds a limit, or null
      */
     public record Messages(
             MessageStore store,
@@ -56,5 +121,30 @@ public record ApiPorts(
             Redelivery redelivery,
             RouteTable routes,
             Authorizer authorizer,
-            String directTopic) {}
+            String directTopic,
+            MessageSearch search,
+            Function<String, @Nullable String> topicLimits) {
+
+        /** @deprecated use the constructor with all ports */
+        @Deprecated
+        public Messages(
+                MessageStore store,
+                RetainedStore retained,
+                MessageArchive archive,
+                Redelivery redelivery,
+                RouteTable routes,
+                Authorizer authorizer,
+                String directTopic) {
+            this(
+                    store,
+                    retained,
+                    archive,
+                    redelivery,
+                    routes,
+                    authorizer,
+                    directTopic,
+                    MissingPorts.of(MessageSearch.class),
+                    topic -> null);
+        }
+    }
 }

@@ -150,6 +150,11 @@ final class ClusterResource {
             if (gateway.problems() != null) {
                 gateway.problems().forEach(text -> problems.add(trouble(text, gateway)));
             }
+            if (gateway.warnings() != null) {
+                gateway.warnings()
+                        .forEach(
+                                each -> problems.add(new Trouble("warning", each.kind(), each.text(), gateway.name())));
+            }
         }
         problems.sort(Comparator.comparing(Trouble::severity)); // "error" is before "warning"
         return new Overview(

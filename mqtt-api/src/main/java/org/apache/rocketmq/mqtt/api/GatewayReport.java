@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param problems what an operator should correct
  * @param brokerProblems those of the problems that have a known cause; null from gateways of older releases
  * @param metadataProblems those of the problems that concern the metadata; null from gateways of older releases
+ * @param warnings about other things; null from gateways of older releases
  * @param counters totals since the start, by the name of the metric
  */
 public record GatewayReport(
@@ -32,10 +33,14 @@ public record GatewayReport(
         @Nullable List<String> problems,
         @Nullable List<BrokerProblem> brokerProblems,
         @Nullable List<String> metadataProblems,
+        @Nullable List<Warning> warnings,
         @Nullable Map<String, Double> counters) {
 
     /** @param cause for programs, which may translate it: see openapi.json */
     public record BrokerProblem(String broker, String cause, String text) {}
+
+    /** @param kind webhook, certificate or rules */
+    public record Warning(String kind, String text) {}
 
     public static final String READY = "ready";
     public static final String NOT_READY = "notReady";
@@ -68,6 +73,7 @@ public record GatewayReport(
                 problems,
                 null,
                 null,
+                null,
                 counters);
     }
 
@@ -92,6 +98,7 @@ public record GatewayReport(
                 problems,
                 brokerProblems,
                 metadataProblems,
+                warnings,
                 counters);
     }
 }

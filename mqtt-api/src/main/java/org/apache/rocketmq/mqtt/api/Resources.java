@@ -4,78 +4,143 @@ package org.apache.rocketmq.mqtt.api;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.access.Access;
+import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.diagnosis.Diagnosis;
 import org.apache.rocketmq.mqtt.api.diagnosis.EvidenceFinder;
 import org.apache.rocketmq.mqtt.api.diagnosis.FormerStarts;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.resource.AccessResource;
+import org.apache.rocketmq.mqtt.api.resource.AuditResource;
 import org.apache.rocketmq.mqtt.api.resource.Backlog;
 import org.apache.rocketmq.mqtt.api.resource.BanResource;
+import org.apache.rocketmq.mqtt.api.resource.BoundedSearch;
 import org.apache.rocketmq.mqtt.api.resource.BrokerResource;
+import org.apache.rocketmq.mqtt.api.resource.ChartResource;
 import org.apache.rocketmq.mqtt.api.resource.ClientList;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource;
 import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.apache.rocketmq.mqtt.api.resource.DeadLetterResource;
 import org.apache.rocketmq.mqtt.api.resource.DeliveryResource;
+import org.apache.rocketmq.mqtt.api.resource.DiagnosisResource;
+import org.apache.rocketmq.mqtt.api.resource.GroupResource;
+import org.apache.rocketmq.mqtt.api.resource.Groups;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource;
 import org.apache.rocketmq.mqtt.api.resource.InflightReader;
+import org.apache.rocketmq.mqtt.api.resource.MessageList;
 import org.apache.rocketmq.mqtt.api.resource.MessageResource;
 import org.apache.rocketmq.mqtt.api.resource.PositionResource;
+import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
 import org.apache.rocketmq.mqtt.api.resource.PublishRateResource;
 import org.apache.rocketmq.mqtt.api.resource.PublishResource;
 import org.apache.rocketmq.mqtt.api.resource.Publisher;
+import org.apache.rocketmq.mqtt.api.resource.RefusalResource;
 import org.apache.rocketmq.mqtt.api.resource.RetainedResource;
+import org.apache.rocketmq.mqtt.api.resource.RuleResource;
 import org.apache.rocketmq.mqtt.api.resource.SessionChanges;
 import org.apache.rocketmq.mqtt.api.resource.SessionResource;
+import org.apache.rocketmq.mqtt.api.resource.SetupResource;
 import org.apache.rocketmq.mqtt.api.resource.SubscriptionResource;
+import org.apache.rocketmq.mqtt.api.resource.SystemResource;
+import org.apache.rocketmq.mqtt.api.resource.Texts;
+import org.apache.rocketmq.mqtt.api.resource.TopicResource;
 import org.apache.rocketmq.mqtt.api.resource.TraceResource;
+import org.apache.rocketmq.mqtt.api.resource.UserResource;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 
 /** Creates all resources, some of which share their questions to other gateways. */
 final class Resources {
 
-    private Resources() {}
+    private final ApiPorts ports;
+    private final GatewayCalls calls;
+    private final Texts texts = new Texts();
+    private final List<Route> routes = new ArrayList<>(List.of(Contract.route()));
+    private final ClientOperations operations;
+    private final EvidenceFinder evidence;
+    private final PublishChecks checks;
+    private final Groups groups;
+    private final ClientResource clients;
 
-    static List<Route> routes(ApiPorts ports, Access access, GatewayCalls calls) {
-        ClientOperations operations = new ClientOperations(calls, ports.clients(), ports.queues());
+    Resources(ApiPorts ports, GatewayCalls calls) {
+        this.ports = ports;
+        this.calls = calls;
+        operations = new ClientOperations(calls, ports.clients(), ports.queues());
+        evidence = new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
+        checks = new PublishChecks(
+                ports.messages().authorizer(), ports.messages().topicLimits());
         Backlog backlog = new Backlog(ports.queues(), ports.storedQueues());
-        List<Route> routes = new ArrayList<>(List.of(Contract.route()));
-        routes.addAll(new ClusterResource(ports, calls).routes());
-        routes.addAll(new BrokerResource(ports.forgetBroker(), calls).routes());
-        routes.addAll(new ClientList(ports.directory(), operations).routes());
-        ClientResource clients = new ClientResource(
+        groups = new Groups(ports.directory(), backlog, ports.insight().subscriptions(), calls);
+        clients = new ClientResource(
                 ports.directory(),
                 operations,
-                new SessionChanges(calls, ports.clients()),
+                new SessionChanges(calls, ports.clients(), evidence::sessionDeleted),
                 backlog,
-                new InflightReader(ports.queues()));
+                new InflightReader(ports.queues()),
+                groups);
+    }
+
+    /** To be called once. */
+    List<Route> routes(Access access, ChartRecorder charts) {
+        addCluster(charts);
+        addClients();
+        addMessages(ports.messages());
+        addAccess(access);
+        return Contract.withParameters(routes);
+    }
+
+    private void addCluster(ChartRecorder charts) {
+        routes.addAll(new ClusterResource(ports, calls).routes());
+        routes.addAll(new SystemResource(ports.insight().system(), charts, calls).routes());
+        routes.addAll(new ChartResource(charts, calls).routes());
+        routes.addAll(new BrokerResource(ports.forgetBroker(), calls).routes());
+    }
+
+    private void addClients() {
+        PositionResource positions =
+                new PositionResource(clients, ports.history().moves());
+        RefusalResource refusals = new RefusalResource(ports.insight().refusals(), calls);
+        HistoryResource history = new HistoryResource(ports.history(), refusals, calls);
+        routes.addAll(new ClientList(ports.directory(), operations).routes());
         routes.addAll(clients.routes());
-        routes.addAll(new PositionResource(clients, ports.history().moves()).routes());
-        ApiPorts.Messages messages = ports.messages();
-        routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery()).routes());
+        routes.addAll(positions.routes());
+        routes.addAll(refusals.routes());
+        routes.addAll(history.routes());
+        routes.addAll(new DiagnosisResource(clients, history, groups, texts).routes());
+        routes.addAll(new GroupResource(groups, clients, positions, texts).routes());
+        routes.addAll(new PublishRateResource(ports.clients(), calls).routes());
+        routes.addAll(new TraceResource(ports.traces(), calls).routes());
+    }
+
+    private void addMessages(ApiPorts.Messages messages) {
+        ApiPorts.Insight insight = ports.insight();
         Publisher publisher = new Publisher(
-                PublishStore.forBackends(messages.store(), messages.retained()),
-                messages.archive(),
-                messages.authorizer());
-        routes.addAll(new PublishResource(publisher, messages.directTopic()).routes());
-        routes.addAll(new RetainedResource(messages.retained(), messages.archive()).routes());
+                PublishStore.forBackends(messages.store(), messages.retained()), messages.archive(), insight.topics());
+        TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained(), calls);
+        MessageResource stored = new MessageResource(messages.archive(), messages.routes(), operations, groups);
+        routes.addAll(new PublishResource(publisher, checks, messages.directTopic()).routes());
+        routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
-        MessageResource stored = new MessageResource(messages.archive(), messages.routes(), operations);
+        routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery()).routes());
+        routes.addAll(topics.routes());
         routes.addAll(stored.routes());
+        routes.addAll(new MessageList(new BoundedSearch(messages.search()), clients, topics, ports.queues()).routes());
         new FormerStarts(ports.history()).serve(calls);
-        EvidenceFinder evidence =
-                new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
+
         routes.addAll(
                 new DeliveryResource(stored, clients, new Diagnosis(ports.queues(), ports.storedQueues(), evidence))
                         .routes());
+    }
+
+    private void addAccess(Access access) {
+        AccessSource source = ports.insight().access();
         routes.addAll(new BanResource(access.bans(), ports.clients(), calls).routes());
-        routes.addAll(new AccessResource(access.tokens(), access.audit(), calls).routes());
-        routes.addAll(new PublishRateResource(ports.clients(), calls).routes());
-        routes.addAll(new HistoryResource(ports.history(), calls).routes());
-        routes.addAll(new TraceResource(ports.traces(), calls).routes());
+        routes.addAll(new AccessResource(access.tokens(), calls).routes());
+        routes.addAll(new AuditResource(access.audit(), calls).routes());
+        routes.addAll(new UserResource(source, calls).routes());
+        routes.addAll(new RuleResource(source, checks, operations, calls).routes());
+        routes.addAll(new SetupResource(source, calls).routes());
         routes.addAll(SessionResource.routes());
-        return Contract.withParameters(routes);
     }
 }

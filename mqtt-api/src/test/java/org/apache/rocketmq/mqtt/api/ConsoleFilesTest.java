@@ -19,14 +19,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The console as a browser gets it: without a token for its files, with a cookie for the API. */
 final class ConsoleFilesTest {
 
     private static final Path FOLDER = Path.of("src/main/resources/org/apache/rocketmq/mqtt/api/console");
-
-    /** Of the file in the package lit-html 3.3.3 of npm. */
-    private static final String LIT_SHA256 = "b878e7f95dec8a9b6e9b217faca6b6a11bad82ebc44c0caa77419ed83edd81f2";
 
     private final HttpClient http = HttpClient.newHttpClient();
     private TestGateway gateway;
@@ -85,6 +84,7 @@ final class ConsoleFilesTest {
     @Test
     void needsNoTokenForFilesOnly() throws Exception {
         assertThat(header(send("GET", "/console"), "Location")).isEqualTo("console/");
+        assertThat(header(send("GET", "/"), "Location")).isEqualTo("console/");
         assertThat(send("GET", "/console/").body()).contains("<!doctype html>");
         assertThat(send("GET", "/console/none.js").statusCode()).isEqualTo(404);
         assertThat(send("GET", "/console/%2e%2e/openapi.json").statusCode()).isEqualTo(404);
@@ -110,11 +110,16 @@ final class ConsoleFilesTest {
                 .contains("Max-Age=0");
     }
 
-    @Test
-    void litIsUnchanged() throws Exception {
-        byte[] hash =
-                MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(FOLDER.resolve("lit/lit-html.js")));
+    /** The files of the npm packages lit-html 3.3.3 and uplot 1.6.32. */
+    @ParameterizedTest
+    @CsvSource({
+        "lit/lit-html.js, b878e7f95dec8a9b6e9b217faca6b6a11bad82ebc44c0caa77419ed83edd81f2",
+        "uplot/uplot.js, 19c8d4c6ad88929a79f4ae49d6f7161566dfd0ba3d15cc495e974f787eb78f1f",
+        "uplot/uplot.css, df630c6a8d6f8eeaff264b50f73ce5b114f646ffd9a0bb74f049b0a00135fa04"
+    })
+    void librariesAreUnchanged(String file, String sha256) throws Exception {
+        byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(FOLDER.resolve(file)));
 
-        assertThat(HexFormat.of().formatHex(hash)).isEqualTo(LIT_SHA256);
+        assertThat(HexFormat.of().formatHex(hash)).isEqualTo(sha256);
     }
 }

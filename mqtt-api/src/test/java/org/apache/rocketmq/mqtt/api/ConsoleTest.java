@@ -9,6 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -51,6 +54,7 @@ final class ConsoleTest {
 
     private static final String HOSTILE = "<img src=x onerror=document.title='run'>";
 
+    private final FakeDirectory directory = new FakeDirectory();
     private TestGateway gateway;
     private Browser browser;
     private String url;
@@ -59,7 +63,7 @@ final class ConsoleTest {
     void start(@TempDir Path folder) throws Exception {
         Optional<Path> driver = Browser.driver();
         Assumptions.assumeTrue(driver.isPresent(), "no chromedriver on PATH: install chromium and chromium-driver");
-        gateway = new TestGateway(new InMemoryCluster().join("one"), new FakeDirectory(), folder);
+        gateway = new TestGateway(new InMemoryCluster().join("one"), directory, folder);
         gateway.clients.connect("pump/1", "pumps");
         gateway.clients.connect("pump/2", "pumps");
         gateway.clients.connect(HOSTILE, "pumps");
@@ -71,7 +75,7 @@ final class ConsoleTest {
         browser.await("[role=status]", "does not know this token");
         browser.type("[name=token]", TestGateway.ADMIN);
         browser.click("button", "Sign in");
-        browser.await("footer", "adminToken");
+        browser.await("header", "adminToken");
     }
 
     @AfterAll
@@ -215,7 +219,7 @@ final class ConsoleTest {
 
     @Test
     void drainsAGateway() throws Exception {
-        show("#/overview");
+        show("#/cluster");
         browser.click("button", "Drain…");
         browser.await("dialog", "No other gateway is ready");
         browser.click("dialog button", "Drain");
@@ -295,7 +299,7 @@ final class ConsoleTest {
         gateway.reportConnections("lost", 5, "keep_alive");
 
         show("#/overview");
-        browser.await("td a", "lost");
+        browser.await(".attention a", "lost");
         assertThat(browser.run("return document.querySelector('main').textContent")
                         .getAsString())
                 .contains("5 connections in 10 minutes")
@@ -325,6 +329,82 @@ final class ConsoleTest {
     }
 
     @Test
+    void leadsFromTheOverviewToAWrongPassword() throws Exception {
+        gateway.refusals.add(new RefusedConnection("boiler", "192.0.2.7", RefusalReason.WRONG_PASSWORD, ""));
+
+        show("#/clients");
+        show("#/overview");
+        browser.click(".attention a", "boiler");
+
+        browser.await("[role=status]", "from 192.0.2.7: Wrong password");
+    }
+
+    @Test
+    void leadsFromTheOverviewToAGroupThatFallsBehind() throws Exception {
+        String id = "$share/workers/a/#";
+        directory.connect(id, "one", true);
+        gateway.system.groups = List.of(new LocalSubscriptions.Group(id, 1, 32, 584, 264_000, 5, 0.5));
+
+        show("#/clients");
+        show("#/overview");
+        browser.click(".attention a", id);
+
+        browser.await("[role=status]", "falls behind: 616 messages wait");
+        browser.await("td a", "pump/1");
+    }
+
+    @Test
+    void drawsChartsAndNamesRestarts() throws Exception {
+        gateway.api.recordFigures().toCompletableFuture().join();
+
+        show("#/overview?period=day");
+
+        browser.await("time-chart canvas", "");
+        browser.await(".rows p", "Gateway one started.");
+    }
+
+    @Test
+    void leadsFromTheTreeToAMessageAndItsDelivery() throws Exception {
+        gateway.topics.add(FakeArchive.MESSAGE.topic(), null);
+        gateway.search.add("a.1", FakeArchive.MESSAGE, 1_000);
+
+        show("#/topics?topic=a");
+        browser.click(".tree a[href$='a%2F1']", "1");
+        browser.click("button", "Hex");
+        browser.await("td code", "73 65 63 72 65 74");
+        browser.click("td a", "Why?");
+        browser.click("main a.button", "pump/1");
+
+        browser.await("[role=status] a", "pump/1");
+    }
+
+    @Test
+    void namesTheRuleThatDecides() throws Exception {
+        show("#/rules");
+        browser.type("[name=client]", "pump/1");
+        browser.type("[name=topic]", "office/1");
+        browser.click("button", "Check");
+
+        browser.await("[role=status]", "Line 4 decides");
+        browser.await("mark", "deny both");
+    }
+
+    @Test
+    void addsAndRemovesAUser() throws Exception {
+        show("#/users");
+        browser.type("[name=name]", "alice");
+        browser.type("[name=password]", "secret");
+        browser.click("button", "Add");
+        browser.await("td a", "alice");
+        browser.click("td button", "Remove");
+        browser.click("dialog button", "Remove");
+        browser.await(".notice", "alice is removed");
+        browser.click(".notice button", "Close");
+
+        assertThat(gateway.access.hashes).isEmpty();
+    }
+
+    @Test
     void namesUnknownClients() throws Exception {
         show("#/client?id=nobody");
         browser.await("[role=status]", "nobody");
@@ -340,7 +420,21 @@ final class ConsoleTest {
                 language);
         browser.open(url + "?" + width + theme);
         for (String view : new String[] {
-            "overview", "clients", "client?id=pump%2F1", "topics", "traces", "publish", "tokens", "audit"
+            "overview",
+            "clients",
+            "client?id=pump%2F1",
+            "topics",
+            "traces",
+            "publish",
+            "tokens",
+            "audit",
+            "cluster",
+            "groups",
+            "rules?client=x&topic=y",
+            "users",
+            "setup",
+            "topics?topic=a%2F1",
+            "messages?client=pump%2F1"
         }) {
             show("#/" + view);
             JsonElement faults =

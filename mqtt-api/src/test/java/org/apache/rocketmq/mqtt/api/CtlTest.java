@@ -14,6 +14,8 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CtlTest {
 
@@ -69,6 +73,37 @@ final class CtlTest {
 
         assertThat(run("clients", "show", "car/2")).isZero();
         assertThat(printed()).contains("client.connection.user: bob", "behind: 3", "subscriptions:");
+    }
+
+    @Test
+    void saysInWordsWhyAClientIsRefused() {
+        gateway.refusals.add(new RefusedConnection("boiler\u202E", "192.0.2.7", RefusalReason.WRONG_PASSWORD, ""));
+
+        assertThat(run("clients", "show", "boiler\u202E")).isEqualTo(4);
+        assertThat(printed()).contains("error: It was refused", "Wrong password");
+        assertThat(run("status")).isZero();
+        assertThat(printed()).contains("mqttctl refusals");
+        assertThat(run("refusals")).isZero();
+        assertThat(printed()).contains("boiler", "wrong_password").doesNotContain("\u202E");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cluster, lightQueues",
+        "charts, marks:",
+        "topics, topic",
+        "groups list, id",
+        "messages list a/1, storedAt",
+        "clients messages car/1, storedAt",
+        "users add alice secret, existed: false",
+        "rules list, no wildcard",
+        "rules check car/1 publish ann/1, Allowed by line 1",
+        "listeners, CN=gateway",
+        "settings, service.conf"
+    })
+    void showsTheWholeSystem(String command, String text) {
+        assertThat(run(command.split(" ", -1))).isZero();
+        assertThat(printed()).contains(text);
     }
 
     @Test
@@ -228,6 +263,7 @@ final class CtlTest {
         gateway.tokens.put(new Token("local", Role.OPERATOR, Token.hashOf("local-secret"), null));
         gateway.tokens.put(new Token("ann", Role.VIEWER, Token.hashOf("ann-secret"), null));
         Path local = Files.writeString(folder.resolve("admin-token"), "local-secret\n");
+        gateway.access.allowsAll = true;
         run("publish", "a/1", "x", "--retain");
 
         assertThat(deleteWith("ann-secret", local)).isEqualTo(1);

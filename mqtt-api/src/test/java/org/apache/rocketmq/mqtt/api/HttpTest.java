@@ -120,7 +120,7 @@ final class HttpTest {
     @Test
     void refusesUnknownParametersBeforeItDoesAnything() throws Exception {
         assertThat(detail("POST", "/publish?topic=a&retian=true"))
-                .isEqualTo("parameter: retian (expected: topic, qos, retain, reason)");
+                .isEqualTo("parameter: retian (expected: topic, qos, retain, reason, responseTopic, correlationData)");
         assertThat(gateway.messages.appended()).isEmpty();
         assertThat(detail("GET", "/overview?x")).isEqualTo("parameter: x (expected: none)");
     }

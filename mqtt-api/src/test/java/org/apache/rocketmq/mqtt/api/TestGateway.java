@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -26,6 +30,8 @@ import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.history.History;
+import org.apache.rocketmq.mqtt.api.history.Refusals;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.api.http.HttpServer;
 import org.apache.rocketmq.mqtt.api.http.MonitoringPages;
@@ -34,9 +40,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -48,6 +52,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The API of one gateway behind a real socket, with fakes of the other parts. */
 final class TestGateway implements AutoCloseable {
+
+    private static final int MAX_LEVELS = 6;
 
     static final String ADMIN = "first-admin-token";
 
@@ -76,17 +82,26 @@ final class TestGateway implements AutoCloseable {
 
     final InMemoryMessageStore messages = new InMemoryMessageStore(routes);
     final FakeQueues storedQueues = new FakeQueues();
+    final InMemoryMetadata retained = new InMemoryMetadata(routes);
+    final FakeSearch search = new FakeSearch();
+    final FakeAccess access = new FakeAccess();
+    final FakeSystem system;
+    final Refusals refusals = new Refusals(ClientEvents.UNUSED, System::currentTimeMillis);
+    final TopicActivity topics = new TopicActivity(System::currentTimeMillis);
 
     TestGateway(InMemoryCluster.Member member, FakeDirectory directory, Path folder) {
         String name = member.self();
         traces = new Traces(name, System::currentTimeMillis);
         clients = new FakeClients(directory, name);
+        system = new FakeSystem(clients);
         tokens = new Tokens(
                 folder.resolve(name + ".tokens"),
                 Map.of(ADMIN, new Caller("adminToken", Role.ADMIN)),
                 InstantSource.system());
         bans = new Bans(new InMemoryMetadata(routes), System::currentTimeMillis);
-        api = new Api(ports(member, directory), new Access(tokens, bans, new AuditLog(name, InstantSource.system())));
+        api = new Api(
+                ports(member, directory, folder.resolve(name + ".charts")),
+                new Access(tokens, bans, new AuditLog(name, folder.resolve(name + ".audit"), InstantSource.system())));
         try {
             server = HttpServer.open(
                     new HttpServer.Settings(
@@ -99,7 +114,7 @@ final class TestGateway implements AutoCloseable {
         }
     }
 
-    private ApiPorts ports(InMemoryCluster.Member member, FakeDirectory directory) {
+    private ApiPorts ports(InMemoryCluster.Member member, FakeDirectory directory, Path charts) {
         return new ApiPorts(
                 member,
                 member,
@@ -120,23 +135,27 @@ final class TestGateway implements AutoCloseable {
                         problems,
                         brokerProblems,
                         metadataProblems,
+                        List.of(),
                         Map.of("mqtt_publish_in_total", 7.0)),
                 wanted -> isDraining = wanted,
                 this::forgetBroker,
                 () -> CompletableFuture.completedStage(new Totals(2, 3, 4)),
                 new ApiPorts.Messages(
                         messages,
-                        new InMemoryMetadata(routes),
+                        retained,
                         new FakeArchive(messages.queueOf(new TopicFilter("a/#"))),
                         (client, message) -> {
                             redelivered.add(client + " " + message.topic());
                             return CompletableFuture.completedStage(null);
                         },
                         routes,
-                        new OwnTopics(),
-                        "direct"),
+                        access,
+                        "direct",
+                        search,
+                        topic -> topic.split("/", -1).length > MAX_LEVELS ? "fewer levels" : null),
                 history,
-                traces);
+                traces,
+                new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts));
     }
 
     /** Reports connections of a client that all ended for the same reason. */
@@ -159,21 +178,17 @@ final class TestGateway implements AutoCloseable {
         return name.equals("broker-b");
     }
 
-    /** Each user may publish below its name. */
-    private static final class OwnTopics implements Authorizer {
-        @Override
-        public boolean mayPublish(Person client, TopicName topic, Qos qos, boolean retain) {
-            return topic.firstLevel().equals(client.user());
-        }
-
-        @Override
-        public boolean maySubscribe(Person client, TopicFilter filter, Qos qos) {
-            return false;
-        }
-    }
-
     InetSocketAddress address() {
         return server.address();
+    }
+
+    /** The answer to the first admin, which must fit a schema of the OpenAPI document. */
+    JsonObject get(String path, String schema) throws IOException, InterruptedException {
+        HttpResponse<String> response = send("GET", path, "");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        JsonObject answer = JsonParser.parseString(response.body()).getAsJsonObject();
+        Schema.check(schema, answer);
+        return answer;
     }
 
     /** Sends a request as the first admin, to a path below {@code /api/v1}. */

@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
-import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 
 /** Makes names from clients safe for the log: limits their length and replaces line breaks and control characters. */
 public final class LogText {
 
     private static final int MAX_LENGTH = 200;
-    private static final Pattern BREAKS = Pattern.compile("[\\p{Cntrl}\u0085\u2028\u2029]");
 
     private LogText() {}
 
     public static String of(String text) {
         String part =
                 text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "... (" + text.length() + ")";
-        return BREAKS.matcher(part).replaceAll("?");
+        return PlainText.of(part, '?');
     }
 }

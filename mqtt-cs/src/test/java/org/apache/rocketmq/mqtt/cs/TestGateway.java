@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -163,6 +164,10 @@ public final class TestGateway implements AutoCloseable {
             client.channel().advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
         }
         run();
+    }
+
+    public void observe(TrafficObserver observer) {
+        node.observer().use(observer);
     }
 
     /** What operators use. */

@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCapabilities;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerListener;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 
 /** Tells operators and metrics what is wrong with brokers. Remembers their losses. Thread-safe. */
 final class BrokerHealth implements BrokerListener {
@@ -71,6 +74,33 @@ final class BrokerHealth implements BrokerListener {
         }
         problems.sort(Comparator.comparing(BrokerProblem::broker));
         return problems;
+    }
+
+    /** By name. */
+    List<BrokerState> states() {
+        return cluster.expected().stream()
+                .sorted(Comparator.comparing(Broker::name))
+                .map(broker -> new BrokerState(
+                        broker.name(),
+                        broker.address(),
+                        broker.capabilities().version(),
+                        capabilitiesOf(broker),
+                        cluster.lightQueueUse(broker)))
+                .toList();
+    }
+
+    private static List<String> capabilitiesOf(Broker broker) {
+        BrokerCapabilities can = broker.capabilities();
+        return Stream.of(
+                        can.hasLightQueues() ? "lightQueues" : "",
+                        can.filtersByProperty() ? "propertyFilter" : "",
+                        can.sends().keepsOrder() ? "keepsOrder" : "",
+                        can.indexesAfterFlush() ? "syncFlush" : "",
+                        broker.hasSlave() ? "slave" : "",
+                        can.waitsForSlave() || can.indexesAfterSlaves() ? "syncReplication" : "",
+                        broker.hasController() ? "controller" : "")
+                .filter(name -> !name.isEmpty())
+                .toList();
     }
 
     private long count(Cause cause) {

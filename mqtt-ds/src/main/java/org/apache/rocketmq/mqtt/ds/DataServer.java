@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -56,8 +59,10 @@ import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
+import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
@@ -86,6 +91,7 @@ public final class DataServer implements AutoCloseable {
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
+    private final LightQueueDispatcher dispatcher;
     private final BackendReader backend;
     private final SubscribedQueues subscribedQueues;
     private final LmqMessageStore store;
@@ -218,6 +224,14 @@ public final class DataServer implements AutoCloseable {
                 tracer,
                 meters);
         retries = new LmqRetryStore(store, meters);
+        dispatcher = new LightQueueDispatcher(
+                store::dispatch,
+                store.references(),
+                queues,
+                this::onArrivalFromService,
+                cluster.routes()::hasLightQueues,
+                scheduler,
+                meters);
         backend = new BackendReader(
                 settings.feedTopics(),
                 settings.pullHold(),
@@ -227,14 +241,7 @@ public final class DataServer implements AutoCloseable {
                 queues,
                 metadata.bookmarks(),
                 metadata.retained(),
-                new LightQueueDispatcher(
-                        store::dispatch,
-                        store.references(),
-                        queues,
-                        this::onArrivalFromService,
-                        cluster.routes()::hasLightQueues,
-                        scheduler,
-                        meters),
+                dispatcher,
                 scheduler,
                 meters);
     }
@@ -373,12 +380,27 @@ public final class DataServer implements AutoCloseable {
 
     /** For operators. */
     public MessageArchive archive() {
-        return new MessageFinder(cluster, parents);
+        return new MessageFinder(cluster, parents, settings.dispatchTopic());
     }
 
     /** For operators. */
     public StoredQueues inspector() {
         return new QueueInspector(cluster, buckets);
+    }
+
+    /** For operators. */
+    public MessageSearch search() {
+        return new MessageHistory(cluster, parents, buckets);
+    }
+
+    /** For operators: all brokers that are up, or expected back. */
+    public List<BrokerState> brokerStates() {
+        return health.states();
+    }
+
+    /** Tells a listener the topic of each message of a backend service that this gateway reads. It must be quick. */
+    public void observeServices(Consumer<TopicName> listener) {
+        dispatcher.observe(listener);
     }
 
     /** Whether a name server answered the last request and a broker is up. */

@@ -51,7 +51,7 @@ final class ClusterKeys {
                     "Spring configuration class with beans that replace parts of the gateway; see docs/installation.md.");
     static final Key<String> NODE_DIRECTORY = INSTALLATION
             .key("nodeDirectory", "data/node", Syntax.path())
-            .describe("Folder for the name of this gateway.");
+            .describe("Folder for the name of this gateway, its audit log and its charts.");
     static final Key<String> COMPATIBLE_WITH = INSTALLATION
             .key("compatibleWith", "none", Syntax.oneOf("none", "d44a9946"))
             .describe(

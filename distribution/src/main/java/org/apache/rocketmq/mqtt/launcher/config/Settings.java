@@ -57,7 +57,46 @@ public record Settings(
         EventPublisher.Settings events,
         Optional<String> extension,
         List<String> warnings,
-        List<String> hostWarnings) {
+        List<String> hostWarnings,
+        EffectiveSettings effective) {
+
+    /** Settings whose keys the REST API cannot show. */
+    public Settings(
+            StoreSettings store,
+            String nameServerSetting,
+            Duration nameServerTimeout,
+            Optional<Path> embeddedReadyFile,
+            MetadataChoice metadata,
+            ListenSettings listen,
+            Optional<PeerSettings> peers,
+            ConnectSettings connect,
+            AccessSettings access,
+            AclChoice acl,
+            AdminSettings admin,
+            Path apiTokens,
+            EventPublisher.Settings events,
+            Optional<String> extension,
+            List<String> warnings,
+            List<String> hostWarnings) {
+        this(
+                store,
+                nameServerSetting,
+                nameServerTimeout,
+                embeddedReadyFile,
+                metadata,
+                listen,
+                peers,
+                connect,
+                access,
+                acl,
+                admin,
+                apiTokens,
+                events,
+                extension,
+                warnings,
+                hostWarnings,
+                EffectiveSettings.UNKNOWN);
+    }
 
     private static final int CONNECTIONS_OF_A_TRIAL = 1_000;
     private static final int USUAL_CONNECTIONS = 10_000;
@@ -136,7 +175,8 @@ public record Settings(
                 events(checked),
                 checked.find(ClusterKeys.EXTENSION),
                 checked.warnings(),
-                hostWarnings(checked, environment));
+                hostWarnings(checked, environment),
+                EffectiveSettings.of(checked));
     }
 
     /** Few hosts allow the default of {@code maxConn}, and few gateways need it. So only a low limit is reported. */

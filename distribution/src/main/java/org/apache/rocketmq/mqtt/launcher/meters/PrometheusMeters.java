@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -112,8 +113,24 @@ public final class PrometheusMeters implements Meters, AutoCloseable {
 
     /** The value of a counter or gauge, added up over its labels; 0 if there is none. */
     public long sum(String name) {
-        return (long) registry.find(name).meters().stream()
+        return sum(registry.find(name));
+    }
+
+    /** The same for one value of a label. */
+    public long sum(String name, String label, String value) {
+        return sum(registry.find(name).tag(label, value));
+    }
+
+    private static long sum(Search wanted) {
+        return (long) wanted.meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())
+                .sum();
+    }
+
+    /** The sum of the times of a timer, whose {@link #sum} is their number. */
+    public double totalMillis(String name) {
+        return registry.find(name).timers().stream()
+                .mapToDouble(timer -> timer.totalTime(TimeUnit.MILLISECONDS))
                 .sum();
     }
 

@@ -1,43 +1,178 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.access;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.api.access.AuditEntry.Kind;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records changes and refused requests: all of them in the log of the gateway, the latest also in memory. Of requests
- * without a valid token, it records one of each address in ten seconds. Safe for any thread.
+ * Records requests in the log of the gateway, and keeps the latest: changes in a file, the others in memory. Of
+ * requests without a valid token, it records one of each address in ten seconds. The publishes of a token and address
+ * share one entry, and one line of the log a minute. Safe for any thread; adding a change blocks.
  */
 public final class AuditLog {
 
+    static final int CHANGES = 10_000;
+    public static final int MAX_TEXT = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
-    private static final int KEPT = 1_000;
-    private static final int MAX_TEXT = 500;
+    private static final int ACCESSES = 1_000;
+    private static final int PUBLISHERS = 50;
     private static final Duration PAUSE_OF_STRANGERS = Duration.ofSeconds(10);
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+    private static final Duration PAUSE_OF_PUBLISHERS = Duration.ofMinutes(1);
 
     private final String gateway;
     private final InstantSource clock;
-    private final ArrayDeque<Entry> latest = new ArrayDeque<>();
+
+    private final @Nullable AuditFile file;
+
+    /** Guards itself and the file. Event loops add other entries, and must not wait for the disk. */
+    private final ArrayDeque<AuditEntry> changes = new ArrayDeque<>();
+
+    // guarded by this object
+    private final ArrayDeque<AuditEntry> accesses = new ArrayDeque<>();
+    private final Map<String, Publishes> publishes = new LinkedHashMap<>(16, 0.75f, true);
+    private Instant lastAt = Instant.EPOCH;
     private String lastStranger = "";
     private Instant lastStrangerAt = Instant.EPOCH;
 
-    /**
-     * A change or a refused request.
-     *
-     * @param who name of the token; empty if it was not valid
-     * @param action method and path, and the body of changes that have one, except for messages
-     * @param result HTTP status
-     */
+    private record Publishes(AuditEntry last, long count, Instant loggedAt) {}
+
+    /** A log that keeps its changes in memory only. */
+    public AuditLog(String gateway, InstantSource clock) {
+        this(gateway, null, clock);
+    }
+
+    /** @param changeFile need not exist */
+    public AuditLog(String gateway, @Nullable Path changeFile, InstantSource clock) {
+        this.gateway = gateway;
+        this.clock = clock;
+        this.file = changeFile == null ? null : new AuditFile(changeFile, CHANGES);
+        if (file != null) {
+            file.read().forEach(entry -> keep(changes, entry, CHANGES));
+        }
+    }
+
+    /** @param caller null without a valid token */
+    public void add(
+            Kind kind, @Nullable Caller caller, String address, String action, int result, @Nullable String reason) {
+        AuditEntry entry = new AuditEntry(
+                nextTime(),
+                gateway,
+                kind,
+                caller == null ? "" : caller.name(),
+                caller == null ? null : caller.role(),
+                address,
+                printable(action),
+                result,
+                reason == null ? null : printable(reason),
+                null);
+        switch (kind) {
+            case CHANGE -> addChange(entry);
+            case PUBLISH -> addPublish(entry);
+            case ACCESS -> addAccess(entry);
+        }
+    }
+
+    /** Pages of the log need a different time for each entry. */
+    private synchronized Instant nextTime() {
+        Instant now = clock.instant();
+        lastAt = now.isAfter(lastAt) ? now : lastAt.plusNanos(1);
+        return lastAt;
+    }
+
+    private static String printable(String text) {
+        return PlainText.of(text.substring(0, Math.min(text.length(), MAX_TEXT)), ' ');
+    }
+
+    private void addChange(AuditEntry entry) {
+        log(entry);
+        synchronized (changes) {
+            keep(changes, entry, CHANGES);
+            try {
+                if (file != null) {
+                    file.add(entry, changes);
+                }
+            } catch (IOException e) { // the change is done, so its request must not fail
+                LOG.error("a change is in this log only, not in the file of the audit log: {}", e.toString());
+            }
+        }
+    }
+
+    private synchronized void addPublish(AuditEntry entry) {
+        String publisher = entry.who() + " " + entry.address() + " " + entry.result();
+        Publishes before = publishes.get(publisher);
+        long count = before == null ? 1 : before.count + 1;
+        Instant loggedAt = before == null ? Instant.MIN : before.loggedAt;
+        if (entry.at().isAfter(loggedAt.plus(PAUSE_OF_PUBLISHERS))) {
+            log(entry.counted(count));
+            loggedAt = entry.at();
+        }
+        publishes.put(publisher, new Publishes(entry.counted(count), count, loggedAt));
+        if (publishes.size() > PUBLISHERS) {
+            publishes.remove(publishes.keySet().iterator().next());
+        }
+    }
+
+    private synchronized void addAccess(AuditEntry entry) {
+        if (entry.who().isEmpty()) {
+            if (entry.address().equals(lastStranger) && entry.at().isBefore(lastStrangerAt.plus(PAUSE_OF_STRANGERS))) {
+                return;
+            }
+            lastStranger = entry.address();
+            lastStrangerAt = entry.at();
+        }
+        log(entry);
+        keep(accesses, entry, ACCESSES);
+    }
+
+    private static void keep(ArrayDeque<AuditEntry> latest, AuditEntry entry, int most) {
+        if (latest.size() == most) {
+            latest.removeFirst();
+        }
+        latest.addLast(entry);
+    }
+
+    private static void log(AuditEntry entry) {
+        LOG.info(
+                "audit who={} role={} address={} action=\"{}\" result={} reason={}{}",
+                entry.who(),
+                entry.role(),
+                entry.address(),
+                entry.action(),
+                entry.result(),
+                entry.reason(),
+                entry.count() == null ? "" : " count=" + entry.count());
+    }
+
+    /** All entries of this gateway, in any order. */
+    public List<AuditEntry> all() {
+        List<AuditEntry> all;
+        synchronized (changes) {
+            all = new ArrayList<>(changes);
+        }
+        synchronized (this) {
+            all.addAll(accesses);
+            publishes.values().forEach(each -> all.add(each.last));
+        }
+        return all;
+    }
+
+    /** @deprecated use {@link AuditEntry} */
+    @Deprecated
     public record Entry(
             Instant at,
             String gateway,
@@ -48,67 +183,34 @@ public final class AuditLog {
             int result,
             @Nullable String reason) {}
 
-    public AuditLog(String gateway, InstantSource clock) {
-        this.gateway = gateway;
-        this.clock = clock;
-    }
-
+    /** @deprecated use the method that takes a kind */
+    @Deprecated
     public void add(
             String who, @Nullable Role role, String address, String action, int result, @Nullable String reason) {
-        Entry entry = new Entry(
-                clock.instant(),
-                gateway,
-                who,
-                role,
+        add(
+                role == null ? Kind.ACCESS : Kind.CHANGE,
+                role == null ? null : new Caller(who, role),
                 address,
-                printable(action),
+                action,
                 result,
-                reason == null ? null : printable(reason));
-        if (isRepeated(entry)) {
-            return;
-        }
-        LOG.info(
-                "audit who={} role={} address={} action=\"{}\" result={} reason={}",
-                who,
-                role,
-                address,
-                entry.action,
-                result,
-                entry.reason);
-        synchronized (latest) {
-            if (latest.size() == KEPT) {
-                latest.removeFirst();
-            }
-            latest.addLast(entry);
-        }
+                reason);
     }
 
-    /** Whether the entry is one of many from an address without a valid token, which could fill the log. */
-    private synchronized boolean isRepeated(Entry entry) {
-        if (!entry.who.isEmpty()) {
-            return false;
-        }
-        boolean isRepeated =
-                entry.address.equals(lastStranger) && entry.at.isBefore(lastStrangerAt.plus(PAUSE_OF_STRANGERS));
-        if (!isRepeated) {
-            lastStranger = entry.address;
-            lastStrangerAt = entry.at;
-        }
-        return isRepeated;
-    }
-
-    private static String printable(String text) {
-        return CONTROL.matcher(text.substring(0, Math.min(text.length(), MAX_TEXT)))
-                .replaceAll(" ");
-    }
-
-    /** The latest entries of this gateway since its start, the newest first. */
+    /** @deprecated use {@link #all} */
+    @Deprecated
     public List<Entry> latest(int most) {
-        List<Entry> entries;
-        synchronized (latest) {
-            entries = new ArrayList<>(latest);
-        }
-        Collections.reverse(entries);
-        return List.copyOf(entries.subList(0, Math.min(most, entries.size())));
+        return all().stream()
+                .sorted(Comparator.comparing(AuditEntry::at).reversed())
+                .limit(most)
+                .map(each -> new Entry(
+                        each.at(),
+                        each.gateway(),
+                        each.who(),
+                        each.role(),
+                        each.address(),
+                        each.action(),
+                        each.result(),
+                        each.reason()))
+                .toList();
     }
 }

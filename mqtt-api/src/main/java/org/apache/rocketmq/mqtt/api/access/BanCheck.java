@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.api.access;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
 
-    private static final Verdict BANNED = new Refused(Cause.NOT_AUTHORIZED);
+    private static final Verdict BANNED = RefusalReason.BANNED.verdict();
 
     @Override
     public CompletionStage<Verdict> authenticate(Credentials credentials) {

@@ -6,6 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
 import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.jspecify.annotations.Nullable;
@@ -48,29 +49,50 @@ final class Attention {
 
     /** A row for each problem that clients have. */
     void print(Printer printer) throws IOException {
-        JsonObject limits = Contract.attention();
+
         JsonArray rows = new JsonArray();
         for (Problem problem : PROBLEMS) {
-            long clients = count(problem, limits.get(problem.list).getAsLong());
-            if (clients > 0) {
-                JsonObject row = new JsonObject();
-                row.addProperty("clients", clients);
-                row.addProperty("problem", problem.text);
-                row.addProperty("command", problem.command());
-                rows.add(row);
-            }
+            long least = Contract.attention(problem.list);
+            addRow(rows, count(problem.path(), client -> problem.has(client, least)), problem.text, problem.command());
         }
+        addRow(
+                rows,
+                count("/refusals?limit=1000", each -> each.get("count").getAsLong() >= Contract.attention("refused")),
+                "refused",
+                "mqttctl refusals");
+        addRow(
+                rows,
+                count("/groups?limit=200", Attention::isAbandoned),
+                "shared groups with messages and no member",
+                "mqttctl groups list");
         if (!rows.isEmpty()) {
             printer.section("clients that need attention", rows, COLUMNS);
         }
     }
 
-    private long count(Problem problem, long least) throws IOException {
-        Answer answer = api.send("GET", problem.path(), null);
+    private static void addRow(JsonArray rows, long clients, String problem, String command) {
+        if (clients > 0) {
+            JsonObject row = new JsonObject();
+            row.addProperty("clients", clients);
+            row.addProperty("problem", problem);
+            row.addProperty("command", command);
+            rows.add(row);
+        }
+    }
+
+    /** One that has members and falls behind is among the slow clients. */
+    private static boolean isAbandoned(JsonObject group) {
+        return group.get("members").getAsInt() == 0
+                && group.has("behind")
+                && group.get("behind").getAsLong() >= Contract.attention("behind");
+    }
+
+    private long count(String path, Predicate<JsonObject> isWanted) throws IOException {
+        Answer answer = api.send("GET", path, null);
         long clients = 0;
         if (answer.body().get("items") instanceof JsonArray items) {
             for (JsonElement item : items) {
-                clients += problem.has(item.getAsJsonObject(), least) ? 1 : 0;
+                clients += isWanted.test(item.getAsJsonObject()) ? 1 : 0;
             }
         }
         return clients;

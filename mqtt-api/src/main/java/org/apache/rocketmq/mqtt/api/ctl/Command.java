@@ -35,6 +35,10 @@ record Command(
         ATTENTION,
         /** Below a table: what recently happened to the client. */
         RECENT_EVENTS,
+        /** Below a chart: restarts and drops. */
+        MARKS,
+        /** A list that goes back in time ends after its first page, unless it has a limit. */
+        ONE_PAGE,
         /** Before the question: a warning if no other gateway is ready. */
         OTHER_GATEWAYS
     }
@@ -42,10 +46,13 @@ record Command(
     /** The parameter that is the body of the request. */
     static final String BODY = "BODY";
 
+    /** The parameter that is the property {@code password} of the body. */
+    static final String PASSWORD = "PASSWORD";
+
     /** The same, if the request is also valid without a body. Always the last parameter. */
     static final String OPTIONAL_BODY = "[BODY]";
 
-    private static final Set<String> FLAGS = Set.of("no-will", "retain", "yes");
+    private static final Set<String> FLAGS = Set.of("no-will", "retain", "scram", "yes");
 
     /** Whether an option has no value. */
     static boolean isFlag(String option) {

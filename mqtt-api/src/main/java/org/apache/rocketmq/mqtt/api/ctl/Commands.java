@@ -18,9 +18,26 @@ final class Commands {
             "connection.behind",
             "disconnectedAt");
 
+    private static final List<String> MESSAGE_COLUMNS =
+            List.of("storedAt", "message.topic", "message.publisher", "message.qos", "id", "message.payload");
+
     static final List<Command> ALL = List.of(
             Command.show("status", List.of(), "/overview", List.of(), "whether all is well, with totals")
                     .with(Addition.ATTENTION),
+            Command.show(
+                    "cluster",
+                    List.of(),
+                    "/cluster",
+                    List.of(),
+                    "memory and processors of the gateways, members of the metadata, brokers with their findings, and the webhook"),
+            Command.list(
+                            "charts",
+                            List.of(),
+                            "/charts",
+                            List.of("period"),
+                            List.of("at", "connections", "received", "sent", "storeMillis", "backlog", "discarded"),
+                            "the figures of the last hour (or --period day, week), with restarts and drops of the connections")
+                    .with(Addition.MARKS),
             Command.list(
                     "gateways",
                     List.of(),
@@ -60,6 +77,21 @@ final class Commands {
                             List.of(),
                             "connection, subscriptions and waiting messages of a client")
                     .with(Addition.RECENT_EVENTS),
+            Command.list(
+                    "clients diagnose",
+                    List.of("ID"),
+                    "/clients/{id}/diagnosis",
+                    List.of("language"),
+                    List.of("severity", "text", "advice"),
+                    "what is wrong with a client, in words"),
+            Command.list(
+                            "clients messages",
+                            List.of("ID"),
+                            "/clients/{id}/messages",
+                            List.of("after", "limit"),
+                            MESSAGE_COLUMNS,
+                            "the latest messages for a client and from it (--after: those before a time)")
+                    .with(Addition.ONE_PAGE),
             Command.list(
                     "clients events",
                     List.of("ID"),
@@ -111,11 +143,62 @@ final class Commands {
                             "disconnects a client and deletes its session")
                     .with("DELETE")
                     .confirmed("Delete the session of ID, with its subscriptions and waiting messages?"),
+            Command.list(
+                    "refusals",
+                    List.of(),
+                    "/refusals",
+                    List.of("client", "address", "limit"),
+                    List.of("count", "client", "address", "reason", "detail", "at"),
+                    "connections that were refused in 10 minutes, the most frequent first"),
+            Command.list(
+                    "groups list",
+                    List.of(),
+                    "/groups",
+                    List.of("limit"),
+                    List.of("id", "members", "behind", "oldestAt", "arrivingPerSecond", "finishedPerSecond", "gateway"),
+                    "shared groups, also those without connected members"),
+            Command.show(
+                    "groups show",
+                    List.of("ID"),
+                    "/groups/{id}",
+                    List.of("language"),
+                    "whether a group such as '$share/workers/orders/#' keeps up, and its members"),
+            Command.show(
+                            "groups move",
+                            List.of("ID"),
+                            "/groups/{id}/position",
+                            List.of("to"),
+                            "skips the waiting messages of a group (--to now), or delivers those since a time again")
+                    .with("PUT")
+                    .confirmed("Move the position of ID?"),
+            Command.show(
+                            "groups delete",
+                            List.of("ID"),
+                            "/groups/{id}",
+                            List.of("reason"),
+                            "deletes a group; members that are connected continue with new messages")
+                    .with("DELETE")
+                    .confirmed("Delete ID, with its waiting messages?"),
+            Command.list(
+                    "topics",
+                    List.of(),
+                    "/topics",
+                    List.of("prefix", "limit"),
+                    List.of("topic", "hasChildren", "messagesPerSecond", "subscriptions", "retained.payload"),
+                    "the first level of the topics, or the one after a prefix such as plant/"),
+            Command.list(
+                            "messages list",
+                            List.of("TOPIC"),
+                            "/messages?topic={topic}",
+                            List.of("after", "limit"),
+                            MESSAGE_COLUMNS,
+                            "the latest messages of a topic (--after: those before a time)")
+                    .with(Addition.ONE_PAGE),
             Command.show(
                             "publish",
                             List.of("TOPIC", "BODY"),
                             "/publish?topic={topic}",
-                            List.of("qos", "retain"),
+                            List.of("qos", "retain", "responseTopic", "correlationData"),
                             "publishes a message, and prints its id when it is stored")
                     .with("POST"),
             Command.show("messages show", List.of("ID"), "/messages/{id}", List.of(), "a stored message"),
@@ -243,6 +326,54 @@ final class Commands {
             Command.show("bans remove", List.of("KIND", "WHO"), "/bans/{kind}/{who}", List.of(), "ends a ban")
                     .with("DELETE"),
             Command.list(
+                    "users list",
+                    List.of(),
+                    "/users",
+                    List.of("prefix", "limit"),
+                    List.of("name", "missingOn"),
+                    "the users of auth=file"),
+            Command.show(
+                            "users add",
+                            List.of("NAME", Command.PASSWORD),
+                            "/users/{name}",
+                            List.of("scram"),
+                            "adds a user to the files of all gateways, or changes its password")
+                    .with("PUT"),
+            Command.show(
+                            "users remove",
+                            List.of("NAME"),
+                            "/users/{name}",
+                            List.of("reason"),
+                            "removes a user from these files; its clients stay connected")
+                    .with("DELETE")
+                    .confirmed("Remove the user NAME?"),
+            Command.list(
+                    "rules list",
+                    List.of(),
+                    "/rules",
+                    List.of("gateway", "limit"),
+                    List.of("line", "text", "warning"),
+                    "the access rules that are in use"),
+            Command.show(
+                    "rules check",
+                    List.of("CLIENT", "ACTION", "TOPIC"),
+                    "/rules/decision?client={client}&action={action}&topic={topic}",
+                    List.of("user", "address", "qos", "retain"),
+                    "whether a client may publish or subscribe (ACTION), and by which rule"),
+            Command.show(
+                    "listeners",
+                    List.of(),
+                    "/listeners",
+                    List.of("gateway"),
+                    "authentication, listeners, and certificates with their expiry"),
+            Command.list(
+                    "settings",
+                    List.of(),
+                    "/settings",
+                    List.of("gateway"),
+                    List.of("key", "source", "value"),
+                    "the settings in effect, without secrets"),
+            Command.list(
                     "tokens list",
                     List.of(),
                     "/tokens",
@@ -262,9 +393,9 @@ final class Commands {
                     "audit",
                     List.of(),
                     "/audit",
-                    List.of("limit"),
-                    List.of("at", "gateway", "who", "address", "action", "result", "reason"),
-                    "latest changes and refused requests"));
+                    List.of("kind", "who", "text", "limit"),
+                    List.of("at", "gateway", "who", "address", "action", "result", "reason", "count"),
+                    "changes (--kind change), publishes (publish), and sign-ins and refused requests (access)"));
 
     private Commands() {}
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.ctl;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
+import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
@@ -66,7 +68,7 @@ public final class Ctl {
             }
             return isConfirmed(arguments) ? run(arguments) : FAILED;
         } catch (UsageException e) {
-            messages.println("mqttctl: " + e.getMessage());
+            messages.println("mqttctl: " + Printer.printable(String.valueOf(e.getMessage())));
             return WRONG_USAGE;
         } catch (IOException e) {
             messages.println("mqttctl: " + api.server() + ": " + e);
@@ -97,6 +99,10 @@ public final class Ctl {
         if (command.isList()) {
             return list(arguments, path);
         }
+        int password = command.parameters().indexOf(Command.PASSWORD);
+        if (password >= 0) {
+            arguments.options().put("password", password(arguments.values().get(password)));
+        }
         String json = command.hasJsonBody() ? json(arguments.options()) : null;
         String target = json == null ? path + query(path, arguments.options()) : path;
         Answer answer = api.send(command.method(), target, json == null ? body(arguments) : json);
@@ -116,7 +122,7 @@ public final class Ctl {
             Printer printer = new Printer(out);
             printer.object(shown);
             switch (command.addition()) {
-                case NONE, OTHER_GATEWAYS -> {}
+                case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE -> {}
                 case ATTENTION -> new Attention(api).print(printer);
                 case RECENT_EVENTS -> new RecentEvents(api).print(path, printer);
             }
@@ -129,11 +135,12 @@ public final class Ctl {
     /** Reads as many pages as necessary. */
     private int list(Arguments arguments, String path) throws IOException {
         Map<String, String> query = arguments.options();
+        boolean isOnePage = arguments.command().addition() == Command.Addition.ONE_PAGE && !query.containsKey("limit");
         int wanted = limit(query.remove("limit"));
         JsonArray all = new JsonArray();
         Answer answer;
         while (true) {
-            if (arguments.command().options().contains("limit")) {
+            if (arguments.command().options().contains("limit") && !isOnePage) {
                 query.put("limit", Integer.toString(Math.min(MAX_PAGE, wanted - all.size())));
             }
             answer = api.send("GET", path + query(path, query), null);
@@ -148,7 +155,10 @@ public final class Ctl {
                 all.add(item);
             }
             JsonElement next = answer.body().get("next");
-            if (next == null || all.size() >= wanted) {
+            if (next != null && isOnePage) {
+                messages.println("mqttctl: for older messages: --after " + Printer.printable(next.getAsString()));
+            }
+            if (next == null || all.size() >= wanted || isOnePage) {
                 break;
             }
             query.put("after", next.getAsString());
@@ -157,6 +167,10 @@ public final class Ctl {
             Printer printer = new Printer(out);
             printer.table(all, arguments.command().columns());
             RecentEvents.printDenials(answer.body(), printer);
+            if (arguments.command().addition() == Command.Addition.MARKS) {
+                printer.section(
+                        "marks", answer.body().getAsJsonArray("marks"), List.of("at", "kind", "gateway", "from", "to"));
+            }
         } else if (arguments.output().equals("json")) {
             out.println(all);
         }
@@ -185,6 +199,14 @@ public final class Ctl {
         return body.equals("-") ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8) : body;
     }
 
+    /** Other users of the host can see the arguments of a process, so {@code -} stands for a line of the input. */
+    private static String password(String argument) throws IOException {
+        if (!argument.equals("-")) {
+            return argument;
+        }
+        return FileText.of(System.in.readAllBytes()).lines().findFirst().orElse("");
+    }
+
     private static String query(String path, Map<String, String> options) {
         StringBuilder query = new StringBuilder();
         options.forEach((name, value) -> {
@@ -209,16 +231,26 @@ public final class Ctl {
 
     private int exitCode(Answer answer) {
         JsonElement detail = answer.body().get("detail");
-        messages.println("mqttctl: " + (detail == null ? "status " + answer.status() : detail.getAsString()));
+        messages.println(
+                "mqttctl: " + (detail == null ? "status " + answer.status() : Printer.printable(detail.getAsString())));
         return answer.status() == 404 ? NOT_FOUND : FAILED;
     }
 
     private void warn(JsonObject answer) {
+        if (answer.get("silentBrokers") instanceof JsonArray brokers) {
+            brokers.forEach(each ->
+                    messages.println("mqttctl: broker " + Printer.printable(each.getAsString()) + " did not answer"));
+        }
+        if (answer.has("items")
+                && answer.get("isComplete") instanceof JsonPrimitive complete
+                && !complete.getAsBoolean()) {
+            messages.println("mqttctl: there may be more than is shown");
+        }
         if (answer.get("unreached") instanceof JsonArray unreached) {
             for (JsonElement each : unreached) {
                 JsonObject gateway = each.getAsJsonObject();
                 messages.println("mqttctl: gateway " + gateway.get("gateway").getAsString() + " did not answer: "
-                        + gateway.get("reason").getAsString());
+                        + Printer.printable(gateway.get("reason").getAsString()));
             }
         }
     }

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** Prints answers for people. */
 final class Printer {
 
     private static final String GAP = "  ";
+    private static final int PAYLOAD_IN_TABLE = 60;
 
     private final PrintStream out;
 
@@ -41,7 +43,7 @@ final class Printer {
             String heading = column.substring(Math.max(named, column.lastIndexOf('.')) + 1);
             int width = heading.length();
             for (JsonElement item : items) {
-                String cell = text(find(item, property));
+                String cell = shortened(text(find(item, property)), property);
                 cells.add(cell);
                 isEmpty &= cell.isEmpty();
                 width = Math.max(width, cell.length());
@@ -59,6 +61,12 @@ final class Printer {
             }
         }
         lines.forEach(line -> out.println(line.stripTrailing()));
+    }
+
+    private static String shortened(String cell, String property) {
+        return property.endsWith("payload") && cell.length() > PAYLOAD_IN_TABLE
+                ? cell.substring(0, PAYLOAD_IN_TABLE) + "..."
+                : cell;
     }
 
     /** @param column name of a property, or of a property of a property, separated by a dot */
@@ -81,13 +89,8 @@ final class Printer {
     }
 
     /** Client ids and topics may contain sequences that control the terminal. */
-    private static String printable(String text) {
-        StringBuilder printable = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            printable.append(Character.isISOControl(c) ? '\uFFFD' : c);
-        }
-        return printable.toString();
+    static String printable(String text) {
+        return PlainText.of(text, '\uFFFD');
     }
 
     /** Prints a line for each property, and its own table for each list of objects. */
@@ -96,8 +99,25 @@ final class Printer {
         for (Map.Entry<String, JsonElement> each : object.entrySet()) {
             if (each.getValue() instanceof JsonArray items
                     && !items.isEmpty()
-                    && items.get(0).isJsonObject()) {
-                section(each.getKey(), items, columnsOf(items));
+                    && items.get(0) instanceof JsonObject first) {
+                if (first.has("kind") && each.getKey().equals("findings")) {
+                    findings(items);
+                } else {
+                    section(each.getKey(), items, columnsOf(items));
+                }
+            }
+        }
+    }
+
+    /** Verdicts are sentences, which do not fit a table. Prints nothing for a gateway that has none. */
+    void findings(@Nullable JsonElement findings) {
+        if (findings instanceof JsonArray items) {
+            out.println();
+            for (JsonElement each : items) {
+                out.println(text(find(each, "severity")) + ": " + text(find(each, "text")));
+                if (find(each, "advice") != null) {
+                    out.println(GAP + text(find(each, "advice")));
+                }
             }
         }
     }
@@ -128,7 +148,9 @@ final class Printer {
         List<String> columns = new ArrayList<>();
         for (JsonElement item : items) {
             for (Map.Entry<String, JsonElement> each : item.getAsJsonObject().entrySet()) {
-                if (!columns.contains(each.getKey()) && each.getValue() instanceof JsonPrimitive) {
+                if (!columns.contains(each.getKey())
+                        && (each.getValue() instanceof JsonPrimitive
+                                || each.getKey().equals("capabilities"))) {
                     columns.add(each.getKey());
                 }
             }

@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
 
-/** Adds to the description of a client what recently happened to it, which often tells what is wrong. */
+/** Adds to the description of a client what is wrong with it, and what recently happened to it. */
 record RecentEvents(ApiClient api) {
 
     private static final int SHOWN = 6;
@@ -16,6 +16,7 @@ record RecentEvents(ApiClient api) {
 
     /** @param path of the client */
     void print(String path, Printer printer) throws IOException {
+        printer.findings(api.send("GET", path + "/diagnosis", null).body().get("items"));
         JsonObject answer =
                 api.send("GET", path + "/events?limit=" + SHOWN, null).body();
         if (answer.get("items") instanceof JsonArray events && !events.isEmpty()) {

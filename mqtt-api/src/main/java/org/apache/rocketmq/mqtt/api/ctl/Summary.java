@@ -17,7 +17,7 @@ final class Summary {
         JsonObject summary = overview.deepCopy();
         summary.remove("unreached");
         summary.getAsJsonArray("gateways")
-                .forEach(each -> List.of("reason", "brokerProblems", "metadataProblems")
+                .forEach(each -> List.of("reason", "brokerProblems", "metadataProblems", "warnings")
                         .forEach(each.getAsJsonObject()::remove));
         summary.add("problems", merged(summary.getAsJsonArray("problems")));
         return summary;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +21,7 @@ public record Group(ClientId session, TopicFilter filter) {
             return null;
         }
         TopicFilter shared = new TopicFilter(subscribed);
-        TopicFilter filter = shared.isShared() ? shared.withoutGroup() : null;
-        int nameAt = subscribed.startsWith(TopicFilter.QUEUE) ? 0 : subscribed.indexOf('/') + 1;
-        String session = TopicFilter.SHARED + subscribed.substring(nameAt);
-        return filter == null || ClientId.fault(session) != null ? null : new Group(new ClientId(session), filter);
+        ClientId session = GroupIds.of(shared);
+        return session == null ? null : new Group(session, Objects.requireNonNull(shared.withoutGroup()));
     }
 }

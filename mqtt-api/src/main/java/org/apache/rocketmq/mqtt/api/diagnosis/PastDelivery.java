@@ -221,10 +221,17 @@ record PastDelivery(Found message, Evidence evidence) {
 
     /** The queue of the subscription does not have the message. */
     Explanation withoutPlace(Match match) {
+        ClientId addressee = message.message().topic().addressee();
+        if (addressee != null && !addressee.equals(match.client().id())) {
+            return match.is(
+                    Verdict.NO_SUBSCRIPTION,
+                    "The message is for the client " + addressee
+                            + ". With privateP2pMessages, filters of others do not match it.");
+        }
         if (!message.isFromGateway()) {
             return match.is(
                     Verdict.UNKNOWN,
-                    "A backend service sent the message. In the queues of devices, it has another id.");
+                    "A backend service sent the message, and it was not found in the queue of the subscription: nobody had subscribed then, or it is not dispatched yet.");
         }
         Optional<Change> start = latestStart(match.subscription().filter());
         boolean hadSubscribed =

@@ -14,7 +14,7 @@ public record ApiRoutes(Dispatcher dispatcher) implements Routes {
 
     @Override
     public boolean has(String uri) {
-        return uri.startsWith("/api/") || uri.startsWith("/console");
+        return uri.startsWith("/api/") || uri.startsWith("/console") || ConsoleFiles.isRoot(uri);
     }
 
     @Override

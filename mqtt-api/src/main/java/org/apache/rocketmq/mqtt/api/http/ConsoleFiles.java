@@ -48,9 +48,13 @@ final class ConsoleFiles {
     static boolean isWanted(HttpRequest request) {
         String path = pathOf(request);
         return request.method().equals(HttpMethod.GET)
-                && (path.equals(FOLDER) || path.startsWith(FOLDER + "/"))
+                && (isRoot(path) || path.equals(FOLDER) || path.startsWith(FOLDER + "/"))
                 && HttpUtil.getContentLength(request, 0L) == 0
                 && !HttpUtil.isTransferEncodingChunked(request);
+    }
+
+    static boolean isRoot(String uri) {
+        return uri.equals("/") || uri.startsWith("/?");
     }
 
     private static String pathOf(HttpRequest request) {
@@ -59,8 +63,8 @@ final class ConsoleFiles {
 
     static Response answer(HttpRequest request) {
         String path = pathOf(request);
-        if (path.equals(FOLDER)) {
-            return text(308, "").with(Map.of("Location", "console/")); // relative, for proxies that add a path
+        if (isRoot(path) || path.equals(FOLDER)) { // relative, for proxies that add a path
+            return text(isRoot(path) ? 302 : 308, "").with(Map.of("Location", "console/"));
         }
         File file = find(path.substring(FOLDER.length() + 1));
         if (file == null) {

@@ -13,8 +13,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.api.access.AuditEntry.Kind;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
+import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
 import org.apache.rocketmq.mqtt.api.http.Router.Match;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class Dispatcher {
 
     private static final Pattern REASON = Pattern.compile("[?&]reason=[^&]*$|(?<=[?&])reason=[^&]*&");
+
+    private static final int MAX_AUDITED_BYTES = 4 * AuditLog.MAX_TEXT;
 
     private final Router router;
     private final Tokens tokens;
@@ -49,7 +53,7 @@ public final class Dispatcher {
 
     /** The answer to a request without a valid token. */
     Response refuse(String method, String uri, String address) {
-        audit.add("", null, address, method + " " + pathOf(uri), Code.UNAUTHORIZED.status, null);
+        audit.add(Kind.ACCESS, null, address, method + " " + pathOf(uri), Code.UNAUTHORIZED.status, null);
         return Response.of(
                 Problem.of(Code.UNAUTHORIZED, "token: missing or not valid (expected: Authorization: Bearer TOKEN)"));
     }
@@ -97,10 +101,11 @@ public final class Dispatcher {
             Response problem = Response.of(Problem.of(e));
             Response refusal =
                     e.allowed().isEmpty() ? problem : problem.with(Map.of("Allow", String.join(", ", e.allowed())));
-            finish(call, call.described(), refusal, answer);
+            finish(call, Kind.ACCESS, call.described(), refusal, answer);
             return;
         }
-        String body = match.route().isBodyAudited() ? new String(call.body, StandardCharsets.UTF_8) : "";
+        int audited = match.route().isBodyAudited() ? Math.min(call.body.length, MAX_AUDITED_BYTES) : 0;
+        String body = new String(call.body, 0, audited, StandardCharsets.UTF_8);
         String action = (call.described() + " " + body).strip();
         CompletableFuture<Void> unused = CompletableFuture.completedFuture(match)
                 .thenCompose(found -> handle(call, found))
@@ -108,7 +113,7 @@ public final class Dispatcher {
                         (result, fault) -> fault == null ? Response.of(result) : Response.of(Problem.of(fault)),
                         threads)
                 .exceptionally(fault -> Response.of(Problem.of(fault)))
-                .thenAccept(response -> finish(call, action, response, answer));
+                .thenAccept(response -> finish(call, kindOf(match.route(), response), action, response, answer));
     }
 
     private static CompletionStage<?> handle(Call call, Match match) {
@@ -125,15 +130,16 @@ public final class Dispatcher {
                 .handle(new Request(call.caller, call.address, match.values(), query, call::header, call.body));
     }
 
-    private void finish(Call call, String action, Response response, Consumer<Response> answer) {
+    private static Kind kindOf(Route route, Response response) {
+        if (route.role() == Role.VIEWER || response.status() == Code.FORBIDDEN.status) {
+            return Kind.ACCESS;
+        }
+        return route.role() == Role.PUBLISHER ? Kind.PUBLISH : Kind.CHANGE;
+    }
+
+    private void finish(Call call, Kind kind, String action, Response response, Consumer<Response> answer) {
         if (!call.method.equals("GET") || response.status() == Code.FORBIDDEN.status) {
-            audit.add(
-                    call.caller.name(),
-                    call.caller.role(),
-                    call.address,
-                    action,
-                    response.status(),
-                    reasonOf(call.uri));
+            audit.add(kind, call.caller, call.address, action, response.status(), reasonOf(call.uri));
         }
         answer.accept(response);
     }

@@ -18,10 +18,16 @@ public record Problem(String title, int status, String code, String detail) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
 
+    private static final int MAX_DETAIL = 4_000;
+
     static final String TYPE = "application/problem+json";
 
     static Problem of(Code code, String detail) {
-        return new Problem(code.title, code.status, code.text(), detail);
+        // A detail names the wrong value, which can be as large as the request.
+        String shown = detail.length() <= MAX_DETAIL
+                ? detail
+                : detail.substring(0, MAX_DETAIL / 2) + "..." + detail.substring(detail.length() - MAX_DETAIL / 2);
+        return new Problem(code.title, code.status, code.text(), shown);
     }
 
     /** Describes why a request failed. Writes unexpected exceptions to the log. */

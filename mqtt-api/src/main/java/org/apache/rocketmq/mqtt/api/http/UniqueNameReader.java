@@ -11,13 +11,16 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Reads JSON as leniently as Gson does, but refuses what has no clear meaning: an object that has a property twice, and
- * text that is not Unicode.
+ * Reads JSON as leniently as Gson does, but refuses what has no clear meaning: an object that has a property twice, and text that is not Unicode. Limits the number of values, because each takes a hundred times its two bytes.
  */
 final class UniqueNameReader extends JsonReader {
 
+    static final int MAX_VALUES = 200_000;
+
     /** Names in the objects that have begun and not ended, the innermost first. */
     private final Deque<Set<String>> names = new ArrayDeque<>();
+
+    private int values;
 
     UniqueNameReader(String json) {
         super(new StringReader(json));
@@ -25,6 +28,7 @@ final class UniqueNameReader extends JsonReader {
 
     @Override
     public void beginObject() throws IOException {
+        count();
         super.beginObject();
         names.push(new HashSet<>());
     }
@@ -47,7 +51,33 @@ final class UniqueNameReader extends JsonReader {
 
     @Override
     public String nextString() throws IOException {
+        count();
         return unicode(super.nextString());
+    }
+
+    @Override
+    public void beginArray() throws IOException {
+        count();
+        super.beginArray();
+    }
+
+    @Override
+    public boolean nextBoolean() throws IOException {
+        count();
+        return super.nextBoolean();
+    }
+
+    @Override
+    public void nextNull() throws IOException {
+        count();
+        super.nextNull();
+    }
+
+    private void count() {
+        if (++values > MAX_VALUES) {
+            throw new ApiException(
+                    ApiException.Code.TOO_LARGE, "body: too many values (expected: at most " + MAX_VALUES + ")");
+        }
     }
 
     private String unicode(String text) throws MalformedJsonException {

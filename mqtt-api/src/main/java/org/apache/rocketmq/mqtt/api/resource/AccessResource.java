@@ -2,12 +2,10 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
@@ -20,21 +18,16 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.jspecify.annotations.Nullable;
 
-/** Tokens and the audit log. A changed token is sent to all gateways, each of which has its own file. */
+/** Tokens of the API. A changed token is sent to all gateways, each of which has its own file. */
 public final class AccessResource {
 
     private final Tokens tokens;
     private final Operation<Token, Done> put;
     private final Operation<Name, Done> delete;
-    private final Operation<Most, Entries> audit;
 
     record Name(String name) {}
 
-    record Most(int most) {}
-
     record Done(boolean existed) {}
-
-    record Entries(List<AuditLog.Entry> entries) {}
 
     record ShownToken(String name, Role role, @Nullable Instant expiresAt) {}
 
@@ -47,9 +40,7 @@ public final class AccessResource {
 
     record Deleted(String name, boolean existed, List<Unreached> unreached) {}
 
-    record AuditPage(List<AuditLog.Entry> items, List<Unreached> unreached) {}
-
-    public AccessResource(Tokens tokens, AuditLog log, GatewayCalls calls) {
+    public AccessResource(Tokens tokens, GatewayCalls calls) {
         this.tokens = tokens;
         put = calls.define("tokens.put", Token.class, Done.class, token -> {
             tokens.put(token);
@@ -60,11 +51,6 @@ public final class AccessResource {
                 Name.class,
                 Done.class,
                 name -> CompletableFuture.completedStage(new Done(tokens.delete(name.name()))));
-        audit = calls.define(
-                "audit",
-                Most.class,
-                Entries.class,
-                request -> CompletableFuture.completedStage(new Entries(log.latest(request.most()))));
     }
 
     public List<Route> routes() {
@@ -72,8 +58,7 @@ public final class AccessResource {
                 Route.get("/self", Role.VIEWER, request -> CompletableFuture.completedStage(self(request.caller()))),
                 Route.get("/tokens", Role.ADMIN, request -> CompletableFuture.completedStage(page())),
                 Route.put("/tokens/{name}", Role.ADMIN, this::create).withAuditedBody(),
-                Route.delete("/tokens/{name}", Role.ADMIN, this::delete),
-                Route.get("/audit", Role.ADMIN, this::audit));
+                Route.delete("/tokens/{name}", Role.ADMIN, this::delete));
     }
 
     static ShownToken self(Caller caller) {
@@ -121,17 +106,5 @@ public final class AccessResource {
             }
             return new Deleted(name, existed, answers.unreached());
         });
-    }
-
-    private CompletionStage<AuditPage> audit(Request request) {
-        int limit = request.limit();
-        return audit.askAll(new Most(limit))
-                .thenApply(answers -> new AuditPage(
-                        answers.answers().stream()
-                                .flatMap(answer -> answer.entries().stream())
-                                .sorted(Comparator.comparing(AuditLog.Entry::at).reversed())
-                                .limit(limit)
-                                .toList(),
-                        answers.unreached()));
     }
 }

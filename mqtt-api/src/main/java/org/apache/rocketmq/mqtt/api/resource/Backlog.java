@@ -68,7 +68,7 @@ public record Backlog(LightQueues queues, StoredQueues stored) {
     }
 
     /** A session has no position in a queue from which it never got a message, such as its retry queue. */
-    private CompletableFuture<Waiting> count(QueueName queue, Map<QueueName, StartPoint> positions) {
+    CompletableFuture<Waiting> count(QueueName queue, Map<QueueName, StartPoint> positions) {
         StartPoint from = positions.get(queue);
         return from == null
                 ? CompletableFuture.completedFuture(Waiting.NONE)

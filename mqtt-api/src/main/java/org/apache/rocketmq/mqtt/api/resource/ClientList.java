@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.SearchRequest;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
@@ -117,6 +118,7 @@ public record ClientList(ClientDirectory directory, ClientOperations operations)
                             .forEach(answer -> answer.connections()
                                     .forEach(each -> connections.put(each.client(), each.connection())));
                     List<Client> clients = page.entries().stream()
+                            .filter(entry -> !entry.client().value().startsWith(TopicFilter.SHARED)) // groups
                             .map(entry -> Client.of(
                                     entry, connections.get(entry.client().value())))
                             .toList();

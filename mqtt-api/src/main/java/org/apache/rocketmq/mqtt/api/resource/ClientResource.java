@@ -5,8 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
@@ -14,8 +16,12 @@ import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Details;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.DisconnectRequest;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
+import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
+import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
@@ -27,7 +33,8 @@ public record ClientResource(
         ClientOperations operations,
         SessionChanges changes,
         Backlog backlog,
-        InflightReader inflight) {
+        InflightReader inflight,
+        Groups groups) {
 
     /**
      * Everything about a client.
@@ -51,7 +58,7 @@ public record ClientResource(
     public List<Route> routes() {
         return List.of(
                 Route.get("/clients/{id}", Role.VIEWER, this::show),
-                Route.delete("/clients/{id}", Role.OPERATOR, this::forget),
+                Route.delete("/clients/{id}", Role.OPERATOR, request -> forget(id(request))),
                 Route.delete("/clients/{id}/connection", Role.OPERATOR, this::disconnect),
                 Route.get("/clients/{id}/inflight", Role.VIEWER, this::inflight));
     }
@@ -69,13 +76,17 @@ public record ClientResource(
     }
 
     private CompletionStage<ClientDetails> show(Request request) {
-        ClientId client = id(request);
+        return find(id(request)).thenCompose(this::describe);
+    }
+
+    CompletionStage<ClientDetails> describe(Found found) {
+        ClientId client = found.entry().client();
         CompletionStage<@Nullable Long> deadLetters = backlog.stored()
                 .waiting(backlog.stored().deadLetterQueueOf(client), StartPoint.EARLIEST)
                 .<@Nullable Long>thenApply(Waiting::messages)
                 .exceptionally(fault -> null);
-        return find(client)
-                .thenCompose(this::details)
+        return details(found)
+                .thenCompose(this::withGroups)
                 .thenCombine(
                         deadLetters,
                         (details, dead) -> new ClientDetails(
@@ -85,6 +96,56 @@ public record ClientResource(
                                 details.isComplete,
                                 dead,
                                 details.unreached));
+    }
+
+    /** What waits for a group waits for its members. */
+    private CompletionStage<ClientDetails> withGroups(ClientDetails details) {
+        return groups.withMembers(groupsOf(details.subscriptions))
+                .thenApply(running -> new ClientDetails(
+                        details.client,
+                        details.subscriptions.stream()
+                                .map(each -> withGroup(each, running))
+                                .toList(),
+                        details.behind
+                                + running.values().stream()
+                                        .mapToLong(GroupView::waiting)
+                                        .sum(),
+                        details.isComplete,
+                        null,
+                        details.unreached));
+    }
+
+    private static Backlog.Subscription withGroup(Backlog.Subscription subscription, Map<String, GroupView> running) {
+        GroupView group = groupsOf(List.of(subscription)).stream()
+                .findFirst()
+                .map(running::get)
+                .orElse(null);
+        return group == null
+                ? subscription
+                : new Backlog.Subscription(subscription.filter(), subscription.qos(), group.behind(), group.oldestAt());
+    }
+
+    static List<String> groupsOf(List<Backlog.Subscription> subscriptions) {
+        return subscriptions.stream()
+                .flatMap(each -> Stream.ofNullable(GroupIds.of(new TopicFilter(each.filter()))))
+                .map(ClientId::value)
+                .distinct()
+                .toList();
+    }
+
+    /** The filters of its subscriptions, without their groups; none if the client is not known. */
+    CompletionStage<List<TopicFilter>> filters(ClientId client) {
+        return directory.find(client).thenCompose(found -> {
+            String gateway = found.map(each -> each.entry().node()).orElse(null);
+            CompletionStage<Progress> progress = gateway == null
+                    ? CompletableFuture.completedStage(
+                            Progress.of(found.map(Found::state).orElse(SessionState.EMPTY)))
+                    : operations.progress.ask(gateway, new Ids(List.of(client.value())));
+            return progress.thenApply(session -> session.subscriptions().stream()
+                    .flatMap(each -> Stream.ofNullable(new TopicFilter(each.filter()).withoutGroup()))
+                    .distinct()
+                    .toList());
+        });
     }
 
     /** Without the number of dead letters. */
@@ -120,7 +181,8 @@ public record ClientResource(
                                         stored.client,
                                         stored.subscriptions,
                                         stored.behind,
-                                        false,
+                                        details != null
+                                                && stored.isComplete, // its gateway may know that it is just connecting
                                         null,
                                         answers.unreached()));
                     }
@@ -141,7 +203,7 @@ public record ClientResource(
         return find(id(request)).thenCompose(this::inflight).thenApply(InflightPage::new);
     }
 
-    private CompletionStage<List<InflightReader.InflightMessage>> inflight(Found found) {
+    CompletionStage<List<InflightReader.InflightMessage>> inflight(Found found) {
         ClientDirectory.Entry entry = found.entry();
         return entry.node() == null
                 ? inflight.read(
@@ -169,8 +231,8 @@ public record ClientResource(
         });
     }
 
-    private CompletionStage<Changed> forget(Request request) {
-        return find(id(request)).thenCompose(found -> {
+    CompletionStage<Changed> forget(ClientId client) {
+        return find(client).thenCompose(found -> {
             ClientDirectory.Entry entry = found.entry();
             return changes.delete(entry)
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, entry.isStored()));

@@ -23,6 +23,8 @@ public final class Contract {
 
     private static final String DOCUMENT = "/org/apache/rocketmq/mqtt/api/openapi.json";
 
+    private static final JsonObject ATTENTION = part("x-attention");
+
     private Contract() {}
 
     public static Route route() {
@@ -40,9 +42,9 @@ public final class Contract {
         }
     }
 
-    /** The numbers from which on a client needs attention, by name. The web console reads them from the document, too. */
-    public static JsonObject attention() {
-        return part("x-attention");
+    /** The number from which on a client needs attention. The web console reads it from the document, too. */
+    public static long attention(String name) {
+        return ATTENTION.get(name).getAsLong();
     }
 
     private static JsonObject part(String name) {

@@ -21,10 +21,6 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 /** Why a client received a message, or did not. */
 public record DeliveryResource(MessageResource messages, ClientResource clients, Diagnosis diagnosis) {
 
-    public DeliveryResource {
-        clients.changes().onDeleted(diagnosis.evidence()::sessionDeleted);
-    }
-
     public List<Route> routes() {
         return List.of(Route.get("/messages/{id}/deliveries", Role.VIEWER, this::explain));
     }

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.jspecify.annotations.Nullable;
 
@@ -17,13 +18,24 @@ import org.jspecify.annotations.Nullable;
  */
 record Fingerprint(String hash) {
 
-    private record Header(int qos, boolean retain, @Nullable String contentType, List<UserProperty> userProperties) {}
+    private record Header(
+            int qos,
+            boolean retain,
+            @Nullable String contentType,
+            @Nullable TopicName responseTopic,
+            Payloads.@Nullable Encoded correlationData,
+            List<UserProperty> userProperties) {}
 
     static Fingerprint of(Message message) {
         PublishProperties properties = message.properties();
         MessageDigest digest = Sha256.digest();
         digest.update(Json.write(new Header(
-                message.qos().level(), message.retain(), properties.contentType(), properties.userProperties())));
+                message.qos().level(),
+                message.retain(),
+                properties.contentType(),
+                properties.responseTopic(),
+                properties.correlationData() == null ? null : Payloads.encode(properties.correlationData()),
+                properties.userProperties())));
         digest.update(message.payload().bytes());
         return new Fingerprint(HexFormat.of().formatHex(digest.digest()));
     }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.history.ClientHistory.Reconnects;
 import org.apache.rocketmq.mqtt.api.history.Denials.Denial;
 import org.apache.rocketmq.mqtt.api.history.History;
+import org.apache.rocketmq.mqtt.api.history.Refusals.Refusal;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
@@ -39,6 +40,7 @@ public final class HistoryResource {
     private static final String CONNECTS = "connects";
     private static final String WITHOUT_DISCONNECT = "withoutDisconnect";
 
+    private final RefusalResource refusals;
     private final Operation<ClientQuestion, ClientPart> client;
     private final Operation<ReconnectsQuestion, ReconnectsPart> reconnects;
     private final Operation<Most, DenialsPart> denials;
@@ -59,8 +61,8 @@ public final class HistoryResource {
     /**
      * An event of a client.
      *
-     * @param kind connected, disconnected, notSubscribed, messagesExpired or deadLetter
-     * @param count of the messages that have expired
+     * @param kind connected, disconnected, notSubscribed, messagesExpired, deadLetter or refused
+     * @param count of the messages that have expired, or of equal refusals
      * @param otherAddress from where the client connected again, if that ended the connection
      */
     record Event(
@@ -111,7 +113,8 @@ public final class HistoryResource {
 
     record DeniedPage(List<Denied> items, List<Unreached> unreached) {}
 
-    public HistoryResource(History history, GatewayCalls calls) {
+    public HistoryResource(History history, RefusalResource refusals, GatewayCalls calls) {
+        this.refusals = refusals;
         String self = calls.nodes().self();
         client = calls.define(
                 "history.client",
@@ -144,21 +147,53 @@ public final class HistoryResource {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/clients/{id}/events", Role.VIEWER, this::events),
+                Route.get(
+                        "/clients/{id}/events",
+                        Role.VIEWER,
+                        request -> of(ClientResource.id(request), request.limit())),
                 Route.get("/top/reconnects", Role.VIEWER, this::reconnects),
                 Route.get("/top/denied", Role.VIEWER, this::denied));
     }
 
-    private CompletionStage<EventPage> events(Request request) {
-        ClientId id = ClientResource.id(request);
-        int limit = request.limit();
+    /** Refusals have no epoch, so their time decides. */
+    private static List<Event> withRefusals(List<Event> events, List<Refusal> refused, int most) {
+        List<Event> all = new ArrayList<>(events);
+        for (Refusal each : refused) {
+            int later = (int)
+                    all.stream().takeWhile(event -> event.at.isAfter(each.at())).count();
+            all.add(
+                    later,
+                    new Event(
+                            each.at(),
+                            "refused",
+                            0,
+                            0,
+                            each.gateway(),
+                            each.address(),
+                            each.reason(),
+                            each.detail(),
+                            null,
+                            null,
+                            each.count()));
+        }
+        return all.subList(0, Math.min(most, all.size()));
+    }
+
+    CompletionStage<EventPage> of(ClientId id, int limit) {
         return client.askAll(new ClientQuestion(id.value(), limit))
-                .thenApply(answers -> new EventPage(
-                        latest(answers.answers().stream().flatMap(part -> part.events().stream()), limit),
-                        answers.answers().stream()
-                                .flatMap(part -> part.denials().stream())
-                                .toList(),
-                        answers.unreached()));
+                .thenCombine(
+                        refusals.of(id, limit),
+                        (answers, refused) -> new EventPage(
+                                withRefusals(
+                                        latest(
+                                                answers.answers().stream().flatMap(part -> part.events().stream()),
+                                                limit),
+                                        refused.items(),
+                                        limit),
+                                answers.answers().stream()
+                                        .flatMap(part -> part.denials().stream())
+                                        .toList(),
+                                answers.unreached()));
     }
 
     /** By epoch, because the clocks of gateways differ. */

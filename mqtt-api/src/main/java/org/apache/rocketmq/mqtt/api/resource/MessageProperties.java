@@ -3,13 +3,19 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Checks properties of MQTT 5.0 that users write. */
 final class MessageProperties {
+
+    /** Binary data of MQTT 5.0, section 1.5.6. */
+    private static final int MAX_BINARY = 65_535;
 
     private MessageProperties() {}
 
@@ -35,6 +41,25 @@ final class MessageProperties {
                 null,
                 null,
                 userProperties == null ? List.of() : List.copyOf(userProperties));
+    }
+
+    /** @param encoding of the correlation data, plain or base64; null: plain */
+    static PublishProperties withResponse(
+            PublishProperties others,
+            @Nullable String topic,
+            @Nullable String correlationData,
+            @Nullable String encoding) {
+        Payload data = correlationData == null ? null : Payloads.decode("correlationData", correlationData, encoding);
+        if (data != null && data.size() > MAX_BINARY) {
+            throw ApiException.invalid("correlationData", data.size() + " bytes", "at most " + MAX_BINARY);
+        }
+        return new PublishProperties(
+                others.isText(),
+                others.expiresAtMillis(),
+                others.contentType(),
+                topic == null ? null : Request.parse("responseTopic", topic, TopicName::new, "a topic"),
+                data,
+                others.userProperties());
     }
 
     /** Control characters would change other properties of the RocketMQ message. */

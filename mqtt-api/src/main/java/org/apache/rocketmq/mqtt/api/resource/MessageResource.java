@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
@@ -22,9 +23,11 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.jspecify.annotations.Nullable;
 
 /** Stored messages, who receives those of a topic, and who is behind. */
-public record MessageResource(MessageArchive archive, RouteTable routeTable, ClientOperations operations) {
+public record MessageResource(
+        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups) {
 
     /** Brokers index a new message a little later. */
     static final int INDEX_MILLIS = 500;
@@ -34,7 +37,12 @@ public record MessageResource(MessageArchive archive, RouteTable routeTable, Cli
     record SubscriberPage(
             List<Subscriber> items, List<String> filters, boolean isComplete, List<Unreached> unreached) {}
 
-    record TopClient(String client, long value, String gateway) {}
+    /** @param isGroup true for a shared group; null for a client */
+    record TopClient(
+            String client,
+            long value,
+            String gateway,
+            @Nullable Boolean isGroup) {}
 
     record TopPage(List<TopClient> items, List<Unreached> unreached) {}
 
@@ -93,17 +101,26 @@ public record MessageResource(MessageArchive archive, RouteTable routeTable, Cli
 
     private CompletionStage<TopPage> behind(Request request) {
         int limit = request.limit();
-        return operations.behind.askLiving(new Most(limit)).thenApply(answers -> {
-            List<TopClient> top = answers.answers().stream()
-                    .flatMap(answer -> answer.connections().stream())
-                    .map(each -> new TopClient(
-                            each.client(),
-                            each.connection().behind(),
-                            each.connection().gateway()))
-                    .sorted(Comparator.comparingLong(TopClient::value).reversed())
-                    .limit(limit)
-                    .toList();
-            return new TopPage(top, answers.unreached());
-        });
+        return operations
+                .behind
+                .askLiving(new Most(limit))
+                .thenCombine(groups.withMembers(null), (answers, running) -> {
+                    Stream<TopClient> shared = running.values().stream()
+                            .filter(GroupFindings::isBehind)
+                            .map(group ->
+                                    new TopClient(group.id(), group.waiting(), String.valueOf(group.gateway()), true));
+                    Stream<TopClient> clients = answers.answers().stream()
+                            .flatMap(answer -> answer.connections().stream())
+                            .map(each -> new TopClient(
+                                    each.client(),
+                                    each.connection().behind(),
+                                    each.connection().gateway(),
+                                    null));
+                    List<TopClient> top = Stream.concat(clients, shared)
+                            .sorted(Comparator.comparingLong(TopClient::value).reversed())
+                            .limit(limit)
+                            .toList();
+                    return new TopPage(top, answers.unreached());
+                });
     }
 }

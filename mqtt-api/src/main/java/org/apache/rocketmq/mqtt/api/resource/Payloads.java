@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -19,6 +20,19 @@ final class Payloads {
 
     record Encoded(String text, String encoding) {}
 
+    /** Cuts between two characters, so that text stays text. */
+    static Payload shortened(Payload payload, int mostBytes) {
+        if (payload.size() <= mostBytes) {
+            return payload;
+        }
+        byte[] bytes = payload.bytes();
+        int end = mostBytes;
+        while (end > mostBytes - 3 && (bytes[end] & 0xC0) == 0x80) {
+            end--;
+        }
+        return Payload.of(Arrays.copyOf(bytes, end));
+    }
+
     static Encoded encode(Payload payload) {
         try {
             String text = StandardCharsets.UTF_8
@@ -31,19 +45,19 @@ final class Payloads {
         }
     }
 
-    static Payload decode(@Nullable String text, @Nullable String encoding) {
+    /** @param name of the property with the text */
+    static Payload decode(String name, @Nullable String text, @Nullable String encoding) {
         String content = text == null ? "" : text;
         if (encoding == null || encoding.equals(PLAIN)) {
             return Payload.ofUtf8(content);
         }
         if (!encoding.equals(BASE64)) {
-            throw ApiException.invalid("encoding", encoding, "plain or base64");
+            throw ApiException.invalidText("encoding", encoding, "plain or base64");
         }
         try {
             return Payload.of(Base64.getDecoder().decode(content));
         } catch (IllegalArgumentException e) {
-            throw ApiException.invalidText(
-                    "payload", content, "Base64 of letters, digits, + and /, with = only at the end");
+            throw ApiException.invalidText(name, content, "Base64 of letters, digits, + and /, with = only at the end");
         }
     }
 }

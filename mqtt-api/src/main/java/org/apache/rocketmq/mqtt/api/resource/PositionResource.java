@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
@@ -34,17 +35,24 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
     record PositionRequest(@Nullable String to) {}
 
     public List<Route> routes() {
-        return List.of(
-                Route.put("/clients/{id}/position", Role.OPERATOR, this::move).withAuditedBody());
+        return List.of(Route.put(
+                        "/clients/{id}/position",
+                        Role.OPERATOR,
+                        request -> move(ClientResource.id(request), target(request)))
+                .withAuditedBody());
     }
 
-    private CompletionStage<Changed> move(Request request) {
+    /** The time in the body of a request. */
+    static long target(Request request) {
         String to = request.body(PositionRequest.class).to();
         if (to == null) {
             throw ApiException.invalid("to", "missing", EXPECTED);
         }
-        long millis = to.equals(NOW) ? Long.MAX_VALUE : time(to).toEpochMilli();
-        return clients.find(ClientResource.id(request)).thenCompose(found -> {
+        return to.equals(NOW) ? Long.MAX_VALUE : time(to).toEpochMilli();
+    }
+
+    CompletionStage<Changed> move(ClientId client, long millis) {
+        return clients.find(client).thenCompose(found -> {
             Entry entry = found.entry();
             if (!entry.isStored() || entry.expirySeconds() == 0) { // the move would end it
                 throw new ApiException(

@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -14,20 +19,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message to publish, as users write it: to a topic or to one client.
  *
+ * @param payload a text, or a JSON object or list, which is published as JSON
  * @param encoding of the payload, plain or base64; null: plain
  * @param qos null: 1
  */
 record PublishRequest(
         @Nullable String topic,
         @Nullable String client,
-        @Nullable String payload,
+        @Nullable JsonElement payload,
         @Nullable String encoding,
         @Nullable Integer qos,
         @Nullable Boolean retain,
         @Nullable Long expirySeconds,
         @Nullable String contentType,
+        @Nullable String responseTopic,
+        @Nullable String correlationData,
+        @Nullable String correlationEncoding,
         @Nullable List<@Nullable UserProperty> userProperties) {
 
+    private static final String JSON = "application/json";
     private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
 
     /**
@@ -37,11 +47,29 @@ record PublishRequest(
     Message message(String directTopic, long nowMillis) {
         return new Message(
                         topicName(directTopic),
-                        Payloads.decode(payload, encoding),
+                        content(),
                         qos == null ? Qos.AT_LEAST_ONCE : qos(qos),
                         retain != null && retain,
                         null)
-                .with(MessageProperties.of(expiresAt(nowMillis), contentType, userProperties));
+                .with(MessageProperties.withResponse(
+                        MessageProperties.of(
+                                expiresAt(nowMillis),
+                                contentType == null && isJson() ? JSON : contentType,
+                                userProperties),
+                        responseTopic,
+                        correlationData,
+                        correlationEncoding));
+    }
+
+    private boolean isJson() {
+        return payload instanceof JsonObject || payload instanceof JsonArray;
+    }
+
+    private Payload content() {
+        String text = payload instanceof JsonPrimitive simple
+                ? simple.getAsString()
+                : isJson() ? String.valueOf(payload) : null;
+        return Payloads.decode("payload", text, encoding);
     }
 
     private TopicName topicName(String directTopic) {

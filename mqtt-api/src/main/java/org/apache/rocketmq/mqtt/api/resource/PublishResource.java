@@ -18,11 +18,12 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
-public record PublishResource(Publisher publisher, String directTopic) {
+public record PublishResource(Publisher publisher, PublishChecks checks, String directTopic) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -53,14 +54,14 @@ public record PublishResource(Publisher publisher, String directTopic) {
     private CompletionStage<Published> publish(Request request) {
         String topic = request.query("topic");
         Message message = topic == null ? inJson(request) : raw(topic, request);
-        publisher.check(message, request.caller(), request.address());
+        checks.check(message, request);
         String key = key(request);
         return publisher.publish(message, request.caller(), key == null ? null : "\0" + key); // not one of a bulk
     }
 
     /** The body has everything. */
     private Message inJson(Request request) {
-        for (String name : List.of("qos", "retain")) {
+        for (String name : List.of("qos", "retain", "responseTopic", "correlationData")) {
             String value = request.query(name);
             if (value != null) {
                 throw ApiException.invalid(name, value, "the parameter topic too, or this one in the JSON body");
@@ -73,11 +74,16 @@ public record PublishResource(Publisher publisher, String directTopic) {
     private static Message raw(String topic, Request request) {
         String qos = request.query("qos");
         return new Message(
-                Request.parse("topic", topic, TopicName::new, "a topic"),
-                Payload.of(request.body()),
-                PublishRequest.qos(qos == null ? 1 : Request.parse("qos", qos, Integer::valueOf, "0, 1 or 2")),
-                request.flag("retain", false),
-                null);
+                        Request.parse("topic", topic, TopicName::new, "a topic"),
+                        Payload.of(request.body()),
+                        PublishRequest.qos(qos == null ? 1 : Request.parse("qos", qos, Integer::valueOf, "0, 1 or 2")),
+                        request.flag("retain", false),
+                        null)
+                .with(MessageProperties.withResponse(
+                        PublishProperties.NONE,
+                        request.query("responseTopic"),
+                        request.query("correlationData"),
+                        null));
     }
 
     /** Messages to one topic are stored in their order. One that fails does not affect the others. */
@@ -110,7 +116,7 @@ public record PublishResource(Publisher publisher, String directTopic) {
                 .thenCompose(same -> {
                     Message message =
                             Json.convert(wanted, PublishRequest.class).message(directTopic, System.currentTimeMillis());
-                    publisher.check(message, request.caller(), request.address());
+                    checks.check(message, request);
                     CompletionStage<?> earlier = awaited.get(message.topic());
                     CompletionStage<Published> published = earlier == null
                             ? publisher.publish(message, request.caller(), key)

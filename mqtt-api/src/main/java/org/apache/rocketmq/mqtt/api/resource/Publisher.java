@@ -6,28 +6,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.mqtt.api.access.Caller;
-import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.SystemTopics;
-import org.apache.rocketmq.mqtt.common.port.Authorizer;
-import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores messages of the API. Access rules see the name of the token as the user and {@code $api/NAME} as the client;
- * they do not apply to admins, who can change them. Safe for any thread.
+ * Stores messages of the API.  Safe for any thread.
  */
 public final class Publisher {
 
     private final PublishStore store;
     private final MessageArchive archive;
-    private final Authorizer authorizer;
+    private final TopicActivity activity;
     private final RecentKeys recent = new RecentKeys();
 
     /** @param id finds the message */
@@ -56,28 +51,10 @@ public final class Publisher {
         public void finished() {}
     }
 
-    public Publisher(PublishStore store, MessageArchive archive, Authorizer authorizer) {
+    public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity) {
         this.store = store;
         this.archive = archive;
-        this.authorizer = authorizer;
-    }
-
-    /** @throws ApiException if the caller may not publish the message */
-    void check(Message message, Caller caller, String address) {
-        String topic = message.topic().value();
-        if (SystemTopics.showsClients(topic) || SystemTopics.hasFigures(topic)) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
-                    "topic: " + topic + " (expected: one to which not only gateways publish)");
-        }
-        Person person = new Person(new ClientId("$api/" + caller.name()), caller.name(), address);
-        if (caller.role() != Role.ADMIN
-                && !authorizer.mayPublish(person, message.topic(), message.qos(), message.retain())) {
-            throw new ApiException(
-                    ApiException.Code.FORBIDDEN,
-                    "topic: " + topic + " (expected: one to which an access rule lets user=" + caller.name()
-                            + " publish)");
-        }
+        this.activity = activity;
     }
 
     /**
@@ -101,6 +78,7 @@ public final class Publisher {
     }
 
     private CompletionStage<Void> store(Message message, RequestAttempt attempt) {
+        activity.add(message.topic(), null);
         return store.store(message, new Origin.Backend(System.currentTimeMillis(), false), attempt);
     }
 

@@ -3,7 +3,9 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.jspecify.annotations.Nullable;
 
 /** Retained messages. Changes have no effect on present subscribers. */
-public record RetainedResource(RetainedStore store, MessageArchive archive) {
+public record RetainedResource(RetainedStore store, MessageArchive archive, PublishChecks checks) {
 
     /** Weight of the messages that are read at once. */
     private static final int PAGE_BYTES = 1 << 20;
@@ -51,24 +53,25 @@ public record RetainedResource(RetainedStore store, MessageArchive archive) {
         return list(
                 Request.parse("filter", filter == null ? "#" : filter, TopicFilter::new, "a topic filter"),
                 after == null ? null : Request.parse("after", after, TopicName::new, "a topic"),
-                request.limit(),
+                request,
                 new ArrayList<>());
     }
 
     /** The store limits pages by their size, so it may take several to reach the number. */
     private CompletionStage<RetainedPage> list(
-            TopicFilter filter, @Nullable TopicName after, int most, List<MessageView> found) {
+            TopicFilter filter, @Nullable TopicName after, Request request, List<MessageView> found) {
+        int most = request.limit();
         return store.find(filter, after, PAGE_BYTES).thenCompose(page -> {
             for (Message message : page.messages()) {
                 if (found.size() == most) {
                     return CompletableFuture.completedStage(
                             new RetainedPage(found, found.get(most - 1).topic()));
                 }
-                found.add(MessageView.of(message, false));
+                found.add(MessageView.described(message, request.caller().role().includes(Role.OPERATOR)));
             }
             return page.next() == null
                     ? CompletableFuture.completedStage(new RetainedPage(found, null))
-                    : list(filter, page.next(), most, found);
+                    : list(filter, page.next(), request, found);
         });
     }
 
@@ -100,12 +103,32 @@ public record RetainedResource(RetainedStore store, MessageArchive archive) {
         TopicName topic = topic(request);
         CompletionStage<Message> wanted = request.body().length == 0
                 ? last(topic)
-                : CompletableFuture.completedStage(
-                        request.body(MessageView.class).retained(topic));
-        return wanted.thenApply(RetainedResource::requireUnexpired)
+                : withProvenPublisher(checked(request.body(MessageView.class).retained(topic), request), request);
+        return wanted.thenApply(message -> checked(requireUnexpired(message), request))
                 .thenCompose(this::put)
                 .thenCompose(done -> find(topic))
-                .thenApply(stored -> MessageView.of(stored, false));
+                .thenApply(stored -> MessageView.described(stored, true));
+    }
+
+    private Message checked(Message message, Request request) {
+        checks.check(message, request);
+        return message;
+    }
+
+    /** Only an admin can name a device as the publisher of what it has not published. */
+    private CompletionStage<Message> withProvenPublisher(Message message, Request request) {
+        if (message.publisher() == null || request.caller().role() == Role.ADMIN) {
+            return CompletableFuture.completedStage(message);
+        }
+        return archive.lastRetained(message.topic())
+                .thenApply(last -> last.filter(each -> Objects.equals(each.publisher(), message.publisher())
+                                        && Arrays.equals(
+                                                each.payload().bytes(),
+                                                message.payload().bytes()))
+                                .isPresent()
+                        ? message
+                        : new Message(message.topic(), message.payload(), message.qos(), true, null)
+                                .with(message.properties()));
     }
 
     /** An expired message would delete the present one. */
@@ -122,8 +145,10 @@ public record RetainedResource(RetainedStore store, MessageArchive archive) {
     /** Returns the deleted message, so that it can be restored. */
     private CompletionStage<MessageView> delete(Request request) {
         TopicName topic = topic(request);
+        Message empty = new Message(topic, Payload.EMPTY, Qos.AT_LEAST_ONCE, true, null);
+        checks.checkRules(empty, request);
         return find(topic)
-                .thenCompose(deleted -> put(new Message(topic, Payload.EMPTY, Qos.AT_LEAST_ONCE, true, null))
+                .thenCompose(deleted -> put(empty)
                         .thenCompose(done -> read(topic))
                         .thenApply(left -> {
                             if (left.isPresent()) {

@@ -25,7 +25,7 @@ public final class SessionChanges {
     private final Operation<Done, Done> probe;
     private final Operation<Move, Done> move;
     private final Operation<Delete, Done> delete;
-    private volatile Consumer<ClientId> onDeleted = client -> {};
+    private final Consumer<ClientId> onDeleted;
 
     /** @param positions by light queue */
     record Move(String client, Map<String, StartPoint> positions, long expirySeconds) {}
@@ -34,7 +34,9 @@ public final class SessionChanges {
 
     record Done() {}
 
-    public SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients) {
+    /** @param onDeleted learns of the sessions that are deleted through this gateway */
+    public SessionChanges(GatewayCalls calls, Supplier<ConnectedClients> clients, Consumer<ClientId> onDeleted) {
+        this.onDeleted = onDeleted;
         self = calls.nodes().self();
         probe = calls.define("sessions.probe", Done.class, Done.class, CompletableFuture::completedStage);
         move = calls.define("sessions.move", Move.class, Done.class, request -> {
@@ -62,11 +64,6 @@ public final class SessionChanges {
             onDeleted.accept(client.client());
             return done;
         });
-    }
-
-    /** Sets the one listener for sessions that are deleted through this gateway. */
-    void onDeleted(Consumer<ClientId> listener) {
-        onDeleted = listener;
     }
 
     /** Chooses the gateway with a probe: after a time-out of the change itself, both gateways could do it. */

@@ -54,11 +54,11 @@ final class ArgumentsTest {
             clients sow               | clients sow: no command (expected: one of mqttctl help)
             clients show              | 0 arguments (expected: mqttctl clients show ID)
             audit --limit             | --limit: no value (expected: one)
-            audit --limt 5            | --limt (expected: mqttctl audit [--limit VALUE])
-            --limt=5 audit            | --limt (expected: mqttctl audit [--limit VALUE])
-            audit --lim 5             | --lim (expected: mqttctl audit [--limit VALUE])
+            audit --limt 5            | --limt (expected: mqttctl audit [--kind VALUE] [--who VALUE] [--text VALUE] [--limit VALUE])
+            --limt=5 audit            | --limt (expected: mqttctl audit [--kind VALUE] [--who VALUE] [--text VALUE] [--limit VALUE])
+            audit --lim 5             | --lim (expected: mqttctl audit [--kind VALUE] [--who VALUE] [--text VALUE] [--limit VALUE])
             clients show --limt 5 -- a | --limt (expected: mqttctl clients show ID)
-            audit --retain            | --retain (expected: mqttctl audit [--limit VALUE])
+            audit --retain            | --retain (expected: mqttctl audit [--kind VALUE] [--who VALUE] [--text VALUE] [--limit VALUE])
             audit -o xml              | output: xml (expected: table, json, jsonl)
             audit --yes=perhaps       | perhaps
             """)
@@ -75,7 +75,7 @@ final class ArgumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "cl, clients",
+        "cli, clients",
         "clients sh, show",
         "clients list --pre, --prefix",
         "gateways dr, drain",

@@ -101,7 +101,7 @@ final class HttpServerTest {
 
     @Test
     void otherPathsAreNotFound() throws Exception {
-        assertThat(call("GET", "/").statusCode()).isEqualTo(404);
+        assertThat(call("GET", "/other").statusCode()).isEqualTo(404);
         assertThat(call("GET", "/metrics/more").statusCode()).isEqualTo(404);
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
@@ -49,7 +50,7 @@ final class PublisherTest {
     private final Publisher publisher = newPublisher();
 
     private Publisher newPublisher() {
-        return new Publisher(PublishStore.forBackends(rocketMq, retained), rocketMq, Authorizer.OPEN);
+        return new Publisher(PublishStore.forBackends(rocketMq, retained), rocketMq, new TopicActivity(() -> 0));
     }
 
     private static Message message(String payload, Qos qos, boolean retain) {
@@ -105,7 +106,8 @@ final class PublisherTest {
         byte[] body = """
                 {"messages": [{"topic": "a", "payload": "1", "retain": true}, {"topic": "a", "payload": "2"},
                   {"topic": "b", "payload": "other"}, {"topic": "a", "payload": "3"}]}""".getBytes(StandardCharsets.UTF_8);
-        CompletionStage<?> answer = new PublishResource(publisher, "direct")
+        CompletionStage<?> answer = new PublishResource(
+                        publisher, new PublishChecks(Authorizer.OPEN, topic -> null), "direct")
                 .routes()
                 .get(1)
                 .handler()
@@ -132,7 +134,8 @@ final class PublisherTest {
                 return retained.find(filter, after, maxBytes);
             }
         };
-        Publisher without = new Publisher(PublishStore.forBackends(rocketMq, away), rocketMq, Authorizer.OPEN);
+        Publisher without =
+                new Publisher(PublishStore.forBackends(rocketMq, away), rocketMq, new TopicActivity(() -> 0));
 
         assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();
         assertThat(rocketMq.stored()).isEmpty();

@@ -79,6 +79,19 @@ public record ClientEvent(ClientId client, long epoch, long sequence, long atMil
     public record DeadLetter(TopicName topic, Qos qos, String reason) implements Change {}
 
     /**
+     * A client was not accepted. Such an event has the epoch 0, and a sequence that is unique only for its gateway.
+     *
+     * @param reason for example {@code wrong_password}
+     * @param detail more about the reason; may be empty
+     * @param count equal refusals since the last such event, with this one
+     */
+    public record Refused(String address, String reason, String detail, long count) implements Change {
+
+        /** Stands for the id of a client that was refused before its CONNECT. */
+        public static final ClientId UNKNOWN = new ClientId("$unknown");
+    }
+
+    /**
      * How a client is connected.
      *
      * @param user user name from the authenticator; empty if the client has none

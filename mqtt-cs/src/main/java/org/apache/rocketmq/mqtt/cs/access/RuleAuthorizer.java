@@ -107,6 +107,21 @@ public final class RuleAuthorizer implements Authorizer {
         return isAllowed ? "" : nameOf(rule) + (rule == null ? "" : ": " + rule.text());
     }
 
+    /** The line of the rule that decides about a message; 0 if none matches. */
+    public int lineFor(Person person, TopicName topic, Qos qos, boolean retain) {
+        return lineFor(new AccessRequest.Publish(person, topic, qos, retain));
+    }
+
+    /** The same for a subscription. */
+    public int lineFor(Person person, TopicFilter filter, Qos qos) {
+        return lineFor(new AccessRequest.Subscribe(person, filter, qos));
+    }
+
+    private int lineFor(AccessRequest request) {
+        Rule rule = rules.current().rules().firstMatch(request);
+        return rule == null ? 0 : rule.line();
+    }
+
     private String nameOf(@Nullable Rule rule) {
         return rule == null ? "no rule of " + file + " allows it" : file + ":" + rule.line();
     }

@@ -6,7 +6,7 @@ import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the length and the number of levels of a topic name or topic filter. */
-final class TopicLimits {
+public final class TopicLimits {
 
     private static final int MAX_BYTES_PER_CHAR = 3;
 
@@ -19,6 +19,14 @@ final class TopicLimits {
         }
         int maxLevels = limits.maxTopicLevels();
         return topic.length() >= maxLevels && levels(topic) > maxLevels ? Limit.TOPIC_LEVELS : null;
+    }
+
+    /** What is expected in place of a topic that exceeds a limit; null if it exceeds none. */
+    public static @Nullable String expectedFor(String topic, ClientLimits limits) {
+        return exceededBy(topic, limits) == null
+                ? null
+                : "maxTopicLength=" + limits.maxTopicLength() + " bytes and maxTopicLevels=" + limits.maxTopicLevels()
+                        + " at most";
     }
 
     /** Whether a text is longer in UTF-8. Counts the bytes only if the number of characters leaves it open. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -162,7 +163,10 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
     private Verdict allAbstained(Credentials credentials) {
         boolean hasCredentials = credentials.username() != null || credentials.password() != null;
-        return new Refused(hasCredentials || readsPassword ? Cause.BAD_CREDENTIALS : Cause.NOT_AUTHORIZED);
+        if (hasCredentials) {
+            return RefusalReason.UNKNOWN_USER.verdict();
+        }
+        return (readsPassword ? RefusalReason.NO_CREDENTIALS : RefusalReason.NOT_AUTHORIZED).verdict();
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -104,10 +105,10 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
         PasswordHash hash = current.find(name);
         if (password == null || password.isEmpty()) {
             return CompletableFuture.completedStage(
-                    hash == null ? new Abstained() : new Refused(Cause.BAD_CREDENTIALS));
+                    hash == null ? new Abstained() : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (hash != null) {
             return verify(name, password, hash)
-                    .thenApply(correct -> correct ? new Accepted(name) : new Refused(Cause.BAD_CREDENTIALS));
+                    .thenApply(correct -> correct ? new Accepted(name) : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (last) { // the result is not cached, because a fast answer would show that the decoy matched
             String key = fingerprints.of(password, name);
             return compare(key, password, current.decoy()).thenApply(unused -> new Abstained());

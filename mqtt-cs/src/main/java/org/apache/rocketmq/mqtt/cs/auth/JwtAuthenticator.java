@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -159,7 +160,7 @@ public final class JwtAuthenticator implements Authenticator, AutoCloseable {
 
     private static Verdict refused(Credentials credentials, String reason) {
         LOG.debug("client={} remote={} token refused: {}", credentials.client(), credentials.remoteAddress(), reason);
-        return new Refused(Cause.BAD_CREDENTIALS);
+        return RefusalReason.TOKEN_INVALID.verdict();
     }
 
     @Override

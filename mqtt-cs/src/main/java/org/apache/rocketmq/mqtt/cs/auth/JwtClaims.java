@@ -6,6 +6,7 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
@@ -35,7 +36,7 @@ final class JwtClaims {
         Instant until = expiry == null ? null : expiry.plus(SKEW);
         boolean isExpired = until == null ? settings.requireExpiry() : !now.isBefore(until);
         if (isExpired || (begin != null && begin.minus(SKEW).isAfter(now))) {
-            return new Refused(Cause.BAD_CREDENTIALS);
+            return (until != null && isExpired ? RefusalReason.TOKEN_EXPIRED : RefusalReason.TOKEN_INVALID).verdict();
         }
         return isForThisGateway(claims) ? accept(claims, until) : new Refused(Cause.NOT_AUTHORIZED);
     }

@@ -15,6 +15,7 @@ import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.slf4j.Logger;
@@ -77,19 +78,22 @@ public final class X509Authenticator implements Authenticator {
     private Verdict verdict(X509Certificate certificate, Credentials credentials) {
         Instant end = certificate.getNotAfter().toInstant();
         if (clock.instant().isAfter(end)) {
-            return refused(credentials, "expired at " + end);
+            return refused(credentials, RefusalReason.CERTIFICATE_EXPIRED, "expired at " + end);
         }
         List<String> names = namesOf(certificate);
         if (names.size() != 1 || ClientId.fault(names.get(0)) != null) {
-            return refused(credentials, names.size() + " names of kind " + name + " (expected: one valid name)");
+            return refused(
+                    credentials,
+                    RefusalReason.CERTIFICATE_INVALID,
+                    names.size() + " names of kind " + name + " (expected: one valid name)");
         }
         String only = names.get(0);
         return new Accepted(only, as == As.CLIENT ? new ClientId(only) : null, end);
     }
 
-    private static Verdict refused(Credentials client, String reason) {
-        LOG.debug("client={} remote={} certificate refused: {}", client.client(), client.remoteAddress(), reason);
-        return new Refused(Cause.NOT_AUTHORIZED);
+    private static Verdict refused(Credentials client, RefusalReason reason, String detail) {
+        LOG.debug("client={} remote={} certificate refused: {}", client.client(), client.remoteAddress(), detail);
+        return reason.verdict();
     }
 
     private List<String> namesOf(X509Certificate certificate) {

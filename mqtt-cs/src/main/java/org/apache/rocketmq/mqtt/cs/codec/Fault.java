@@ -11,6 +11,9 @@ import java.util.Locale;
  */
 public record Fault(Kind kind, String detail, long maxAnswerSize) {
 
+    /** Begins the detail of a fault of TLS with this cause. */
+    public static final String EXPIRED_CERTIFICATE = "the certificate has expired";
+
     public Fault(Kind kind, String detail) {
         this(kind, detail, 0);
     }

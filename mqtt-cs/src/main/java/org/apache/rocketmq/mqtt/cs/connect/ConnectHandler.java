@@ -10,6 +10,8 @@ import io.netty.util.concurrent.Future;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -142,6 +144,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (state != State.DONE) {
             node.meters().violated(fault, clientId, address());
             String detail = fault.kind().tag() + ": " + fault.detail();
+            report(RefusedConnects.reasonOf(fault), fault.detail());
             long maxSize = Math.max(fault.maxAnswerSize(), maxAnswerSize);
             OutgoingPacket answer = maxSize == 0
                     ? null
@@ -158,6 +161,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
         ClientId id = connect.idOrNew();
         if (id == null || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
+            clientId = LogText.of(connect.clientId());
             end(Result.IDENTIFIER_REJECTED, "client id is empty or not acceptable");
             return;
         }
@@ -227,9 +231,14 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         if (verdict instanceof Accepted accepted) {
             authorize(accepted, authentication, connect, id);
-        } else if (verdict instanceof Refused refused && refused.cause() == Cause.BAD_CREDENTIALS) {
+            return;
+        }
+        // without a refusal, no authenticator knows the client
+        Refused refused = verdict instanceof Refused own ? own : RefusalReason.NOT_AUTHORIZED.verdict();
+        report(RefusalReason.of(refused), "");
+        if (refused.cause() == Cause.BAD_CREDENTIALS) {
             end(Result.BAD_CREDENTIALS, "bad user name or password");
-        } else { // or no authenticator knows the client
+        } else {
             end(Result.NOT_AUTHORIZED, "not authorized");
         }
     }
@@ -245,6 +254,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 && !required.equals(requested)
                 && !connect.clientId().isEmpty()) {
             countAuthFailure(requested);
+            report(RefusalReason.WRONG_CLIENT_ID, "expected: " + required);
             end(Result.NOT_AUTHORIZED, "client id is not that of user " + accepted.user());
             return;
         }
@@ -253,6 +263,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Person person = new Person(id, accepted.user(), address());
         Will will = connect.will();
         if (will != null && node.permissions().will(person, will) != null) {
+            report(RefusalReason.WILL_DENIED, will.topic().value());
             end(Result.NOT_AUTHORIZED, "will not allowed");
         } else if (!node.ports().nodes().isLeaseSure()) { // the request would wait until the client gives up
             end(Result.UNAVAILABLE, "no contact with the metadata");
@@ -349,12 +360,20 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         }
         LOG.debug("client={} remote={} reason={} {}", clientId, address(), result, detail);
         RefusedConnects.trace(node.ports().tracer(), clientId, address(), result, detail);
+        RefusalReason reason = RefusedConnects.reasonOf(result, !clientId.isEmpty());
+        if (reason != null) {
+            report(reason, detail);
+        }
         if (answer == null) {
             channel.close();
         } else {
             channel.writeAndFlush(answer.encode(channel.alloc(), dialect)).addListener(ChannelFutureListener.CLOSE);
             setTimeout(node.settings().connectTimeout().toNanos());
         }
+    }
+
+    private void report(RefusalReason reason, String detail) {
+        node.observer().refused(new RefusedConnection(clientId, address(), reason, detail));
     }
 
     /** @return false if the CONNECT was finished before */

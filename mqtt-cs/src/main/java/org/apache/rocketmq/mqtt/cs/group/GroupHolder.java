@@ -52,6 +52,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private boolean closed;
     private boolean willSend;
     private boolean usedElsewhere;
+    private long finishedInSecond;
     private volatile GroupStatus status;
 
     /**
@@ -65,7 +66,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         this.executor = loop.executor();
         this.onUsedElsewhere = onUsedElsewhere;
         this.onLost = onLost;
-        this.status = new GroupStatus(name, 0, 0, 0, 0);
+        this.status = GroupStatus.idle(name);
         this.dispatcher = new GroupDispatcher(this, loop.settings().sharedDistribution(), loop::nanoTime);
         this.remote = new RemoteMembers(name, loop, peers, this, dispatcher, task -> run(() -> changeRemote(task)));
         this.session = new GroupSession(name, loop, this);
@@ -80,12 +81,13 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void eachSecond() {
         changeRemote(remote::dropSilent);
-        status = new GroupStatus(
-                name,
+        status = status.next(
                 dispatcher.members(),
                 dispatcher.unfinished(),
                 session.backlog(),
-                TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()));
+                TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()),
+                finishedInSecond);
+        finishedInSecond = 0;
     }
 
     /** As it was within the last second. Safe for any thread. */
@@ -246,6 +248,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     @Override
     public void finished(GroupMessage message) {
+        finishedInSecond++;
         session.finished(message);
     }
 

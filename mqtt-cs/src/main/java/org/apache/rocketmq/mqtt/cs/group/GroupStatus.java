@@ -11,7 +11,39 @@ import org.apache.rocketmq.mqtt.cs.LogText;
  * @param backlog messages behind these in the group's light queue
  * @param oldestMillis age of the oldest unfinished message; 0 if there is none
  */
-public record GroupStatus(GroupName name, int members, int unfinished, long backlog, long oldestMillis) {
+public record GroupStatus(
+        GroupName name,
+        int members,
+        int unfinished,
+        long backlog,
+        long oldestMillis,
+        double arrivingPerSecond,
+        double finishedPerSecond) {
+
+    /** The rates follow a change within about so many seconds. */
+    private static final int SMOOTHING = 10;
+
+    static GroupStatus idle(GroupName name) {
+        return new GroupStatus(name, 0, 0, 0, 0, 0, 0);
+    }
+
+    /** @param finished messages in the second since this status */
+    GroupStatus next(int nowMembers, int nowUnfinished, long nowBacklog, long nowOldestMillis, long finished) {
+        long grown =
+                members == 0 ? 0 : nowUnfinished + nowBacklog - unfinished - backlog; // not what waited for a member
+        return new GroupStatus(
+                name,
+                nowMembers,
+                nowUnfinished,
+                nowBacklog,
+                nowOldestMillis,
+                smoothed(arrivingPerSecond, finished + grown),
+                smoothed(finishedPerSecond, finished));
+    }
+
+    private static double smoothed(double average, long latest) {
+        return Math.max(0, average + (latest - average) / SMOOTHING);
+    }
 
     /** A line for the page {@code /status}. */
     public String text() {

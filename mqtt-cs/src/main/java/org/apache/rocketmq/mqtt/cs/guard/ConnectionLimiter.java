@@ -9,10 +9,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -49,6 +51,7 @@ public final class ConnectionLimiter {
     private final ConnectionLimits limits;
     private final EventLog rejections;
     private final BooleanSupplier overloaded;
+    private final TrafficObserver observer;
     private volatile BooleanSupplier draining = () -> false;
     private final SipHash hash = SipHash.withRandomKey();
     private final AtomicInteger connections = new AtomicInteger();
@@ -97,7 +100,9 @@ public final class ConnectionLimiter {
     }
 
     /** @param overloaded whether the node is too busy for new clients */
-    public ConnectionLimiter(ConnectSettings settings, Meters meters, BooleanSupplier overloaded) {
+    public ConnectionLimiter(
+            ConnectSettings settings, Meters meters, BooleanSupplier overloaded, TrafficObserver observer) {
+        this.observer = observer;
         this.maxConnections = settings.maxConnections();
         this.limits = settings.connectionLimits();
         this.rejections = new EventLog(LOG, Level.WARN, System::nanoTime).with(RejectReason.class, meters::discard);
@@ -117,12 +122,12 @@ public final class ConnectionLimiter {
     public boolean acceptConnection(Channel channel) {
         if (connections.incrementAndGet() > maxConnections) {
             connections.decrementAndGet();
-            return close(channel, RejectReason.TOO_MANY_CONNECTIONS, String.valueOf(channel.remoteAddress()));
+            return close(channel, RejectReason.TOO_MANY_CONNECTIONS, addressOf(channel));
         }
         if (pending.incrementAndGet() > limits.maxPending() && limits.maxPending() > 0) {
             pending.decrementAndGet();
             connections.decrementAndGet();
-            return close(channel, RejectReason.TOO_MANY_PENDING, String.valueOf(channel.remoteAddress()));
+            return close(channel, RejectReason.TOO_MANY_PENDING, addressOf(channel));
         }
         Ticket ticket = new Ticket();
         channel.attr(TICKET).set(ticket);
@@ -164,6 +169,12 @@ public final class ConnectionLimiter {
         return rate.tryAcquire(now) || close(channel, RejectReason.CONNECT_RATE, address);
     }
 
+    private static String addressOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
+                ? remote.getAddress().getHostAddress()
+                : "";
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored")
     private boolean close(Channel channel, RejectReason reason, String address) {
         log(reason, "", address);
@@ -173,6 +184,7 @@ public final class ConnectionLimiter {
 
     private void log(RejectReason reason, String client, String address) {
         rejections.add(reason, "client=" + LogText.of(client) + " remote=" + address + " " + reason.description());
+        observer.refused(reason.of(client, address));
     }
 
     /** Rejects all clients while an operator sends those of this node to others. */

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.cs.guard;
 
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 
 /** Why the {@link ConnectionLimiter} rejects a connection or a CONNECT. */
 public enum RejectReason {
@@ -35,6 +37,12 @@ public enum RejectReason {
     /** Value of the metric's tag, and name of the reason in the log. */
     public String tag() {
         return name().toLowerCase(Locale.ROOT);
+    }
+
+    RefusedConnection of(String client, String address) {
+        return this == OVERLOADED || this == DRAINING
+                ? new RefusedConnection(client, address, RefusalReason.UNAVAILABLE, tag())
+                : new RefusedConnection(client, address, RefusalReason.LIMIT, key);
     }
 
     /** Describes for the log what happened, and which setting is responsible. */

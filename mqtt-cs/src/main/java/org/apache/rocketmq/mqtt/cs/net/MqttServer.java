@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -35,6 +37,7 @@ import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
+import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +173,16 @@ public final class MqttServer implements AutoCloseable {
     /** The connected clients, for operators. To be called after {@link #start}. */
     public ConnectedClients clients() {
         return new LocalClients(node, loops.keySet().iterator().next());
+    }
+
+    /** Their subscriptions, for operators. */
+    public LocalSubscriptions subscriptions() {
+        return new SubscriptionSurvey(node);
+    }
+
+    /** To be called before {@link #start}. */
+    public void observe(TrafficObserver observer) {
+        node.observer().use(observer);
     }
 
     /** A line for each shared subscription that this gateway reads for its members. Thread-safe. */

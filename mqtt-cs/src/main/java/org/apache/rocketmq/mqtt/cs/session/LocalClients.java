@@ -112,7 +112,7 @@ public final class LocalClients implements ConnectedClients {
                 subscription.wanted.options());
     }
 
-    private static Connection connection(Surveyed each) {
+    static Connection connection(Surveyed each) {
         Session session = each.session();
         ConnectedClient client = session.client();
         return new Connection(

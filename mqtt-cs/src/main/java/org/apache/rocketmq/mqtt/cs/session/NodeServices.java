@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
@@ -26,13 +27,16 @@ public record NodeServices(
         ConnectionLimiter connectionLimiter,
         OverloadMonitor overload,
         SubscribeChecks subscribeChecks,
-        NodeEvents events) {
+        NodeEvents events,
+        Observation observer) {
 
     public static NodeServices of(ConnectSettings settings, Ports ports) {
         SessionMeters meters = new SessionMeters(ports.meters());
         PendingWrites pendingWrites = new PendingWrites(meters.writeFailed);
         OverloadMonitor overload = new OverloadMonitor(settings.overload(), ports.meters());
-        ConnectionLimiter connectionLimiter = new ConnectionLimiter(settings, ports.meters(), overload::rejectsClients);
+        Observation observer = new Observation();
+        ConnectionLimiter connectionLimiter =
+                new ConnectionLimiter(settings, ports.meters(), overload::rejectsClients, observer);
         PublishStore store = new PublishStore(
                 overload.measure(ports.store()),
                 ports.retained(),
@@ -61,6 +65,7 @@ public record NodeServices(
                 connectionLimiter,
                 overload,
                 new SubscribeChecks(permissions, settings.maxSubscriptionsPerClient()),
-                new NodeEvents(ports, registry));
+                new NodeEvents(ports, registry),
+                observer);
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -64,6 +65,7 @@ final class PublishFlow {
     private final PublishStore store;
     private final Permissions permissions;
     private final Tracer tracer;
+    private final TrafficObserver observer;
     private final AckQueue pubAcks;
     private final AckQueue pubRecs;
     /** Packet ids of QoS 2 messages that this connection received and the client has not released. */
@@ -104,6 +106,7 @@ final class PublishFlow {
         this.permit = slot.permit;
         this.settings = node.settings();
         this.meters = node.meters();
+        this.observer = node.observer();
         this.store = node.store();
         this.permissions = node.permissions();
         this.pauses = node.ports().pauses();
@@ -167,6 +170,7 @@ final class PublishFlow {
             return;
         }
         meters.published(publish.qos()).increment();
+        observer.published(publish.topic(), connection.client().id());
         switch (publish.qos()) {
             case AT_MOST_ONCE -> storeAndAcknowledge(publish, null, message -> store(publish, message));
             case AT_LEAST_ONCE ->

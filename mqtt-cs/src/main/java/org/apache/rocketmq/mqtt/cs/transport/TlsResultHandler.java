@@ -12,6 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -87,6 +88,11 @@ final class TlsResultHandler extends ChannelInboundHandlerAdapter {
 
     /** Excludes the bytes from the client: if it does not use TLS, they contain its password. */
     private static String detail(Throwable cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof CertificateExpiredException) {
+                return Fault.EXPIRED_CERTIFICATE + ": " + each.getMessage();
+            }
+        }
         String message = cause instanceof NotSslRecordException ? "not TLS" : String.valueOf(cause.getMessage());
         return message.substring(0, Math.min(message.length(), 500));
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -33,7 +34,7 @@ final class ConnectionLimiterTest {
     private ConnectionLimiter limiter = limiter(ConnectSettings.builder());
 
     private ConnectionLimiter limiter(ConnectSettings.Builder settings) {
-        return new ConnectionLimiter(settings.build(), meters, () -> overloaded);
+        return new ConnectionLimiter(settings.build(), meters, () -> overloaded, TrafficObserver.NONE);
     }
 
     private ConnectionLimiter limiter(ConnectionLimits limits) {

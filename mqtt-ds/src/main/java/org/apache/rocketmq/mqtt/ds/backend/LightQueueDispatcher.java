@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -34,6 +36,7 @@ public final class LightQueueDispatcher {
     private final ArrivalListener arrivals;
     private final Predicate<String> indexed;
     private final StoreRetries retries;
+    private volatile Consumer<TopicName> observer = topic -> {};
 
     /** Stores a copy that only the given light queues contain. */
     @FunctionalInterface
@@ -79,6 +82,14 @@ public final class LightQueueDispatcher {
             }
         }
         return lacking;
+    }
+
+    public void observe(Consumer<TopicName> listener) {
+        observer = listener;
+    }
+
+    void onRouted(TopicName topic) {
+        observer.accept(topic);
     }
 
     ReferenceStore references() {

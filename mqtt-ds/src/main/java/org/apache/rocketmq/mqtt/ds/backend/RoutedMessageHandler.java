@@ -67,6 +67,7 @@ record RoutedMessageHandler(
             invalidProperties.increment();
             LOG.warn("topic={} msgId={} is delivered without {}", stored.getTopic(), stored.getMsgId(), fault);
         }
+        dispatcher.onRouted(topic);
         Set<QueueName> lacking = dispatcher.lacking(stored, queue.broker(), false, queues.routedTo(topic));
         return queue.add(name(), stored, message, lacking, again);
     }

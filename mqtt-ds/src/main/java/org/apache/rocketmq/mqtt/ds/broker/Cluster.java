@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
@@ -198,6 +199,11 @@ public final class Cluster implements AutoCloseable {
     /** Empty while the broker has enough room for light queues. */
     public Optional<BrokerProblem> lightQueueProblem(Broker broker) {
         return budgets.problemOf(broker);
+    }
+
+    /** Null if the broker has no limit of light queues. */
+    public BrokerState.@Nullable QueueUse lightQueueUse(Broker broker) {
+        return budgets.useAt(broker);
     }
 
     /** Why {@link #start} has not completed, for the operator. */

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,6 @@ record Failure(Cause cause, boolean isAnswer, String detail) {
     /** A broker refuses messages from a use of 90 % until it is below 85 %. Its refusal has these figures. */
     private static final Pattern FULL_DISK = Pattern.compile("(CL|CQ|INDEX): +(0[.,](8[5-9]|9)|1[.,]0)");
 
-    private static final Pattern CONTROL_CHARACTERS = Pattern.compile("\\p{Cntrl}+");
     private static final int LONGEST_DETAIL = 240;
 
     /** Whether the broker rejects messages although it is not overloaded. */
@@ -52,7 +52,6 @@ record Failure(Cause cause, boolean isAnswer, String detail) {
             return new Failure(Cause.DISK_FULL, true, "");
         }
         String shown = text.substring(0, Math.min(text.length(), LONGEST_DETAIL));
-        return new Failure(
-                Cause.REFUSES, true, CONTROL_CHARACTERS.matcher(shown).replaceAll(" "));
+        return new Failure(Cause.REFUSES, true, PlainText.of(shown, ' ').replaceAll(" +", " "));
     }
 }

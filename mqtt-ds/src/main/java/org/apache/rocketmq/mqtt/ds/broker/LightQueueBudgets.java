@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.jspecify.annotations.Nullable;
@@ -176,6 +177,11 @@ final class LightQueueBudgets {
     /** Without the buckets. */
     private long usedAt(Broker broker) {
         return Math.max(0, census.own() + Objects.requireNonNullElse(broker.lightQueues.correction(), 0L));
+    }
+
+    /** Null if the broker has no limit. */
+    BrokerState.@Nullable QueueUse useAt(Broker broker) {
+        return isLimited(broker) ? new BrokerState.QueueUse(usedAt(broker) + census.shared(), budgetOf(broker)) : null;
     }
 
     /** The text has no count, so that it is the same on all gateways. */

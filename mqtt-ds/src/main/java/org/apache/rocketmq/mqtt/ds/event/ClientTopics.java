@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Granted;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -40,6 +41,7 @@ final class ClientTopics implements EventSink, RouteListener {
     private static final String SUBSCRIBED = "/subscribed";
     private static final String UNSUBSCRIBED = "/unsubscribed";
     private static final String DEAD_LETTER = "/dead_letter";
+    private static final String REFUSED = "/refused";
 
     private final String gateway;
     private final SystemMessages messages;
@@ -52,7 +54,14 @@ final class ClientTopics implements EventSink, RouteListener {
      * {@code clients/#} expect connects and disconnects only.
      */
     private final Map<String, AtomicInteger> optional = Map.of(
-            SUBSCRIBED, new AtomicInteger(), UNSUBSCRIBED, new AtomicInteger(), DEAD_LETTER, new AtomicInteger());
+            SUBSCRIBED,
+            new AtomicInteger(),
+            UNSUBSCRIBED,
+            new AtomicInteger(),
+            DEAD_LETTER,
+            new AtomicInteger(),
+            REFUSED,
+            new AtomicInteger());
 
     ClientTopics(String gateway, SystemMessages messages, Meters meters) {
         this.gateway = gateway;
@@ -94,7 +103,7 @@ final class ClientTopics implements EventSink, RouteListener {
             if (suffix != null && isWanted(suffix)) {
                 List<JsonObject> payloads = payloads(event);
                 for (int i = 0; i < payloads.size(); i++) {
-                    String key = "event-" + event.id() + (i == 0 ? "" : "-" + i);
+                    String key = "event-" + EventJson.idOf(event, gateway) + (i == 0 ? "" : "-" + i);
                     stored.add(publish(event.client(), suffix, payloads.get(i), key));
                 }
             }
@@ -116,6 +125,8 @@ final class ClientTopics implements EventSink, RouteListener {
             return SUBSCRIBED;
         } else if (change instanceof Unsubscribed) {
             return UNSUBSCRIBED;
+        } else if (change instanceof Refused) {
+            return REFUSED;
         } else if (change instanceof DeadLetter letter) {
             // A subscriber that does not acknowledge these events would cause new ones without end.
             String topic = letter.topic().value();
@@ -206,6 +217,12 @@ final class ClientTopics implements EventSink, RouteListener {
             add(json, event, disconnected.connection());
             json.addProperty("reason", reason(disconnected));
             json.addProperty("disconnected_at", event.atMillis());
+        } else if (event.change() instanceof Refused refused) {
+            json.addProperty("clientid", event.client().value());
+            json.addProperty("ipaddress", refused.address());
+            json.addProperty("protocol", "mqtt");
+            json.addProperty("ts", event.atMillis());
+            EventJson.add(json, refused);
         }
         return json;
     }

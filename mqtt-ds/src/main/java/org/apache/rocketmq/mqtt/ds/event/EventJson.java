@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.DeadLetter;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
+import org.apache.rocketmq.mqtt.common.model.ClientEvent.Refused;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Unsubscribed;
 
@@ -25,14 +26,21 @@ final class EventJson {
             return "disconnected";
         } else if (event.change() instanceof Subscribed) {
             return "subscribed";
+        } else if (event.change() instanceof Refused) {
+            return "refused";
         }
         return event.change() instanceof Unsubscribed ? "unsubscribed" : "deadLetter";
+    }
+
+    /** Unique in the cluster, also without an epoch. */
+    static String idOf(ClientEvent event, String gateway) {
+        return event.change() instanceof Refused ? event.id() + "-" + gateway : event.id();
     }
 
     /** @param gateway that reports the event */
     static String write(ClientEvent event, String gateway) {
         JsonObject json = new JsonObject();
-        json.addProperty("id", event.id());
+        json.addProperty("id", idOf(event, gateway));
         json.addProperty("type", typeOf(event));
         json.addProperty("client", event.client().value());
         json.addProperty("epoch", event.epoch());
@@ -53,8 +61,19 @@ final class EventJson {
             json.addProperty("topic", letter.topic().value());
             json.addProperty("qos", letter.qos().level());
             json.addProperty("reason", letter.reason());
+        } else if (event.change() instanceof Refused refused) {
+            json.addProperty("address", refused.address());
+            add(json, refused);
         }
         return json.toString();
+    }
+
+    static void add(JsonObject json, Refused event) {
+        json.addProperty("reason", event.reason());
+        if (!event.detail().isEmpty()) {
+            json.addProperty("detail", event.detail());
+        }
+        json.addProperty("count", event.count());
     }
 
     private static void add(JsonObject json, Disconnected event) {

@@ -125,6 +125,11 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
         return figuresPublisher == null ? store : new RetainedFigures(store, figuresPublisher::latest);
     }
 
+    /** Why the last request to the webhook failed; null if it did not, or if there is none. */
+    public @Nullable String webhookProblem() {
+        return webhook == null ? null : webhook.problem();
+    }
+
     public StoredClientEvents stored() {
         return history;
     }

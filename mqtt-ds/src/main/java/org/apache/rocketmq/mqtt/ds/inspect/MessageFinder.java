@@ -37,11 +37,6 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
     /** The key in {@link QueueEntries#idWithOffset}. */
     private static final Pattern WITH_OFFSET = Pattern.compile("(.+)-at-([0-9]{1,18})");
 
-    /** With the default of the key {@code dispatchTopic}. */
-    public MessageFinder(Cluster cluster, ParentTopics parents) {
-        this(cluster, parents, "MQTT_DISPATCH");
-    }
-
     @Override
     public String idOf(TopicName topic, String key) {
         return parents.of(topic.firstLevel()) + "." + MessageCodec.uniqueKeyOf(key);

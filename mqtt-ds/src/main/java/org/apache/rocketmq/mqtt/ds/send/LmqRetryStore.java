@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -59,7 +60,7 @@ public final class LmqRetryStore implements RetryStore, Redelivery {
 
     /** Replaces control characters, which separate properties in RocketMQ. */
     private static String propertyText(String text) {
-        String printable = text.replaceAll("\\p{Cntrl}", " ").strip();
+        String printable = PlainText.of(text, ' ').strip();
         return printable.isEmpty() ? "-" : printable.substring(0, Math.min(printable.length(), MAX_REASON));
     }
 }

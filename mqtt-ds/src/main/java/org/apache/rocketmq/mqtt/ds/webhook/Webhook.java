@@ -61,6 +61,8 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     /** The receiver wants no request any more. */
     private volatile boolean isGone;
 
+    private volatile @Nullable String problem;
+
     public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters) {
         this(settings, scheduler, System::nanoTime, meters);
     }
@@ -76,6 +78,11 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         this.failed = meters.counter("mqtt_webhook_requests", "result", "failed");
         this.refused = meters.counter("mqtt_webhook_requests", "result", "refused");
         meters.gauge("mqtt_webhook_lag_ms", this::lagMillis);
+    }
+
+    /** Why the last request failed; null if it did not. */
+    public @Nullable String problem() {
+        return problem;
     }
 
     private long lagMillis() {
@@ -143,6 +150,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
             if (status / 100 == 2) {
                 sent.increment();
                 accepted.incrementAndGet();
+                problem = null;
             } else if (INVALID_EVENT.contains(status)) {
                 refused.increment();
                 LOG.warn("{} refuses event={} with status {}: it is not sent again", settings, event.id(), status);
@@ -178,6 +186,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         int status = response.statusCode();
         if (status == GONE) {
             isGone = true;
+            problem = "status " + status + ": it has ended";
             LOG.error(
                     "{} has ended (status {}): this gateway sends no events until it is restarted; they wait. Change or"
                             + " remove webhookUrl",
@@ -198,9 +207,10 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         warn("status " + status + expectation);
     }
 
-    private void warn(String problem) {
+    private void warn(String failure) {
+        problem = failure;
         if (log.isDue(settings)) {
-            LOG.warn("{} does not accept events, they wait: {}", settings, problem);
+            LOG.warn("{} does not accept events, they wait: {}", settings, failure);
         }
     }
 

@@ -98,7 +98,7 @@ record ClientQueries(TableStore store) {
     private static boolean isWanted(Query.ListClients query, @Nullable String id, ClaimRow row) {
         return (row.isLive() ? query.includesConnected() : query.includesAbsent())
                 && (query.node() == null || query.node().equals(row.node()))
-                && !isGroup(id);
+                && (!isGroup(id) || isGroup(query.prefix()));
     }
 
     /** Whether the row is the session of a shared subscription. */

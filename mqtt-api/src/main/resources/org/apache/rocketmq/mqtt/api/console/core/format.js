@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Values of the API as people read them. */
 import { html, nothing } from '../lit/lit-html.js';
-import { currentLanguage, t } from './texts.js';
+import { currentLanguage, currentLocale, t } from './texts.js';
 
 /**
  * Text of a device. Characters that are invisible or change the direction are written as their codes, so that an id
@@ -19,10 +19,27 @@ export function number(value) {
   return value === undefined ? '–' : value.toLocaleString(currentLanguage());
 }
 
+/** A rate or a mean with three digits, such as 0.25 or 12.4K. @param {number | undefined} value */
+export function compact(value) {
+  if (value === undefined) return '–';
+  const digits = value < 1 ? { maximumFractionDigits: 2 } : { maximumSignificantDigits: 3 };
+  return value.toLocaleString(currentLanguage(), { notation: 'compact', ...digits });
+}
+
+const CLOCKS = {
+  day: { month: 'short', day: 'numeric' },
+  minute: { hour: 'numeric', minute: '2-digit' },
+  second: { hour: 'numeric', minute: '2-digit', second: '2-digit' },
+  full: { dateStyle: 'medium', timeStyle: 'medium' },
+};
+
+/** Local time as plain text. @param {number} millis @param {keyof CLOCKS} precision */
+export const clock = (millis, precision) => new Date(millis).toLocaleString(currentLocale(), CLOCKS[precision]);
+
 /** @param {number} bytes */
 export function size(bytes) {
   if (bytes < 1024) return t('size.bytes', { n: bytes });
-  const [value, unit] = bytes < 1048576 ? [bytes / 1024, 'kB'] : [bytes / 1048576, 'MB'];
+  const [value, unit] = bytes < 2 ** 20 ? [bytes / 2 ** 10, 'kB'] : bytes < 2 ** 30 ? [bytes / 2 ** 20, 'MB'] : [bytes / 2 ** 30, 'GB'];
   return `${value.toLocaleString(currentLanguage(), { maximumFractionDigits: 1 })} ${unit}`;
 }
 
@@ -50,7 +67,7 @@ export function moment(time) {
   const options = { hour: 'numeric', minute: '2-digit', second: '2-digit' };
   if (date.toDateString() !== now.toDateString()) Object.assign(options, { month: 'short', day: 'numeric' });
   if (date.getFullYear() !== now.getFullYear()) options.year = 'numeric';
-  const shown = date.toLocaleString(currentLanguage(), options);
+  const shown = date.toLocaleString(currentLocale(), options);
   return html`<time datetime=${time} title=${`${date.toISOString().replace('T', ' ').replace(/\.\d+Z/, '')} UTC`}>${shown}</time>`;
 }
 

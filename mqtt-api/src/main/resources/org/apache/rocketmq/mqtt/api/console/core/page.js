@@ -7,6 +7,7 @@ import { currentRoute } from './route.js';
  * @typedef {object} View
  * @property {number} [every] Milliseconds between two loads. Without it the data is loaded once.
  * @property {(params: Record<string, string>) => unknown} title
+ * @property {(params: Record<string, string>) => unknown} [tools] Controls beside the title.
  * @property {(params: Record<string, string>, signal: AbortSignal, former?: any) => Promise<any>} load
  * @property {(data: any, params: Record<string, string>) => unknown} render
  */

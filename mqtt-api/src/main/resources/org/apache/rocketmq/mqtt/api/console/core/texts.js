@@ -18,6 +18,9 @@ export async function loadTexts(name) {
 
 export const currentLanguage = () => language;
 
+/** The language with the user's region, which decides about clocks and dates. */
+export const currentLocale = () => (navigator.language.startsWith(`${language}-`) ? navigator.language : language);
+
 /** @param {string} key */
 export const hasText = (key) => key in catalog;
 

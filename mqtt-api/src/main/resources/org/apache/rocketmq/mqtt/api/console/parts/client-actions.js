@@ -9,13 +9,15 @@ import { ban } from './ban.js';
 import { confirm } from './confirm.js';
 import { act } from './notice.js';
 
-/** @param {{id: string, state: string, persistent: boolean}} client */
-export function clientActions({ id, state, persistent }) {
+/** @param {{id: string, state: string, persistent: boolean, connection?: any}} client */
+export function clientActions({ id, state, persistent, connection }) {
   const isConnected = state === 'connected';
   const hasSession = isConnected || persistent;
   const buttons = [
+    offers('clientMessages') && html`<a class="button primary" href=${link('messages', { client: id })}>${t('client.messages')}</a>`,
     isConnected && offers('disconnectClient') && html`<button @click=${() => disconnect(id)}>${t('client.disconnect')}</button>`,
     offers('ban') && html`<button @click=${() => ban('client', id)}>${t('client.ban')}</button>`,
+    connection && offers('ban') && html`<button @click=${() => ban('address', connection.address)}>${t('client.banAddress')}</button>`,
     persistent && offers('movePosition') && html`<button @click=${() => skip(id)}>${t('client.skip')}</button>`,
     hasSession && offers('forgetClient') && html`<button @click=${() => forget(id)}>${t('client.forget')}</button>`,
     offers('startTrace') && html`<a class="button" href=${link('traces', { client: id })}>${t('client.trace')}</a>`,

@@ -10,15 +10,17 @@ import { problemBox } from './verdict.js';
 /** @param {{topic?: string}} message */
 export const topicLink = ({ topic }) => (topic === undefined ? t('message.gone') : html`<a href=${link('topics', { topic })}>${visible(topic)}</a>`);
 
+const isShared = (filter) => /^\$(share|oshare|queue)\//.test(filter);
+
 /** @param {any[]} subscriptions */
 export function subscriptionTable(subscriptions) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
-    { label: t('filter'), cell: ({ filter }) => html`<a href=${link('topics', { topic: filter })}>${visible(filter)}</a>` },
+    { label: t('filter'), cell: ({ filter }) => html`<a href=${isShared(filter) ? link('group', { id: filter }) : link('topics', { topic: filter })}>${visible(filter)}</a>` },
     { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
     { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
   ];
-  // Known only for absent clients.
+  // Known only for absent clients, and for groups.
   if (subscriptions.some(({ oldestAt }) => oldestAt)) columns.push({ label: t('oldest'), cell: ({ oldestAt }) => moment(oldestAt) });
   return table({ caption: t('subscriptions'), empty: t('subscriptions.none'), items: subscriptions, columns });
 }
@@ -36,8 +38,13 @@ export function deniedTable(denials = []) {
       { label: t('topic'), cell: ({ topic }) => visible(topic) },
       { label: t('denied.rule'), cell: ({ rule }) => visible(rule) },
       { label: t('denied.count'), kind: 'number', cell: ({ count }) => number(count) },
+      { label: t('actions'), cell: (denial) => html`<a class="button" href=${link('rules', requestOf(denial))}>${t('denied.check')}</a>` },
     ],
   });
+}
+
+function requestOf({ client, action, topic }) {
+  return { client, topic, action: action === 'subscribe' || action === 'resume' ? 'subscribe' : 'publish', retain: action === 'retain' };
 }
 
 /** @param {any} page */
@@ -77,7 +84,7 @@ export function eventTable(page) {
 
 function describeEvent({ kind, reason, detail, otherAddress, count }) {
   const more = otherAddress ? t('events.by', { address: otherAddress }) : detail && visible(detail);
-  const details = [reason && word('reason', reason), count && number(count), more];
+  const details = [reason && word(kind === 'refused' ? 'refusal' : 'reason', reason), count && (kind === 'refused' ? `×${number(count)}` : number(count)), more];
   const given = details.filter(Boolean);
   const event = word('event', kind);
   return given.length ? rich('events.details', { event, details: given.map((one, i) => [i ? ' ' : '', one]) }) : event;

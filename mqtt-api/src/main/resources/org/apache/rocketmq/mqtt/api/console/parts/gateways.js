@@ -2,10 +2,11 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { call } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { moment, number } from '../core/format.js';
+import { compact, moment, number, size } from '../core/format.js';
 import { link } from '../core/route.js';
 import { t, word } from '../core/texts.js';
 import { confirm } from './confirm.js';
+import { meter } from './figures.js';
 import { act } from './notice.js';
 import { table } from './table.js';
 
@@ -13,21 +14,25 @@ import { table } from './table.js';
 export function gatewayTable(gateways) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
-    { label: t('gateway'), cell: ({ name }) => html`<a href=${link('clients', { gateway: name })}>${name}</a>` },
-    { label: t('gateway.host'), kind: 'wide', cell: ({ host }) => host },
+    { label: t('gateway'), cell: ({ name, host, addresses = [] }) => html`<strong class="id">${name}</strong><br /><small class="id">${[host, ...addresses].filter(Boolean).join(', ')}</small>` },
     { label: t('state'), cell: stateOf },
-    { label: t('nav.clients'), kind: 'number', cell: ({ connections }) => number(connections) },
-    { label: t('gateway.addresses'), kind: 'wide', cell: ({ addresses = [] }) => addresses.join(', ') },
-    { label: t('gateway.version'), kind: 'wide', cell: ({ version }) => version },
-    { label: t('gateway.startedAt'), kind: 'wide', cell: ({ startedAt }) => moment(startedAt) },
+    { label: t('nav.clients'), kind: 'number', cell: ({ name, connections }) => html`<a href=${link('clients', { gateway: name })}>${number(connections)}</a>` },
+    { label: t('gateway.rates'), kind: 'wide number', cell: ({ usage }) => `${compact(usage?.receivedPerSecond)} / ${compact(usage?.sentPerSecond)}` },
+    { label: t('gateway.processor'), kind: 'wide', cell: ({ usage }) => (usage?.usedCores === undefined ? '–' : processor(usage)) },
+    { label: t('gateway.heap'), kind: 'wide', cell: ({ usage }) => (usage ? heap(usage) : '–') },
+    { label: t('gateway.startedAt'), kind: 'wide', cell: ({ startedAt, version }) => html`${moment(startedAt)}<br /><small>${version}</small>` },
   ];
   if (offers('drain')) columns.push({ label: t('actions'), cell: (gateway) => drainButton(gateway, gateways) });
-  return table({ caption: t('overview.gateways.caption'), columns, items: gateways, empty: t('overview.gateways.none') });
+  return table({ caption: t('overview.gateways'), columns, items: gateways, empty: t('overview.gateways.none') });
 }
+
+const processor = ({ usedCores, cores }) => meter(usedCores, cores, t('gateway.cores', { used: compact(usedCores), n: cores }));
+
+const heap = ({ heapBytes, maxHeapBytes }) => meter(heapBytes, maxHeapBytes, `${size(heapBytes)} / ${size(maxHeapBytes)}`);
 
 /** The reason is among the findings above the table. */
 function stateOf({ state }) {
-  return html`<span class="state ${state === 'ready' ? 'ok' : 'warning'}">${word('gatewayState', state)}</span>`;
+  return html`<span class="state ${state === 'ready' ? 'ok' : state === 'draining' ? 'warning' : 'error'}">${word('gatewayState', state)}</span>`;
 }
 
 function drainButton(gateway, all) {

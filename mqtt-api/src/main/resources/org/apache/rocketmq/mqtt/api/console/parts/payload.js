@@ -32,6 +32,20 @@ export function payloadStart({ payload = '', encoding }) {
   return html`<code class="id">${text.slice(0, SHOWN_IN_ROW)}${text.length > SHOWN_IN_ROW ? '…' : ''}</code>`;
 }
 
+export const FORMATS = ['text', 'json', 'hex'];
+
+/**
+ * A payload for a list, in one of the `FORMATS`. What is not text is always shown as numbers.
+ *
+ * @param {{payload?: string, encoding?: string, isShortened?: boolean}} message @param {string} format
+ */
+export function payloadAs({ payload = '', encoding, isShortened }, format) {
+  const bytes = encoding === 'base64' ? decoded(payload) : new TextEncoder().encode(payload);
+  const isHex = format === 'hex' || encoding === 'base64';
+  const text = isHex ? [...bytes].map((one) => one.toString(16).padStart(2, '0')).join(' ') : format === 'json' ? prettyJson(payload) : payload;
+  return html`<code class="payload" dir="ltr">${text}${isShortened ? '…' : ''}</code>`;
+}
+
 /** @param {string} base64 */
 const decoded = (base64) => Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 

@@ -3,39 +3,44 @@
 import { html, nothing } from '../lit/lit-html.js';
 import { requests } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { page, togglePause } from '../core/page.js';
+import { page, reload, togglePause } from '../core/page.js';
 import { THEMES, currentTheme, prefer } from '../core/preferences.js';
 import { go, link, replace } from '../core/route.js';
 import { LANGUAGES, currentLanguage, t, word } from '../core/texts.js';
+import { icon } from './icons.js';
 import { notice } from './notice.js';
 import { problemBox } from './verdict.js';
 
-/** Each view with an operation that it cannot do without. */
-const NAVIGATION = [
-  ['overview', 'overview'],
-  ['trouble', 'topBehind'],
-  ['clients', 'clients'],
-  ['topics', 'retained'],
-  ['traces', 'traces'],
-  ['publish', 'publish'],
-  ['bans', 'bans'],
-  ['tokens', 'tokens'],
-  ['audit', 'audit'],
-];
+/** The sections, and in them each view with an operation that it cannot do without. */
+const NAVIGATION = {
+  system: { overview: 'overview', trouble: 'topBehind', cluster: 'cluster' },
+  traffic: { clients: 'clients', groups: 'groups', topics: 'topics', traces: 'traces', publish: 'publish' },
+  access: { rules: 'rules', users: 'users', bans: 'bans', tokens: 'tokens', setup: 'listeners', audit: 'audit' },
+};
+
+/** Views that are reached from another one. */
+const PARENTS = { client: 'clients', messages: 'clients', group: 'groups', message: 'topics' };
 
 /** @param {{user: {name: string, role: string}, redraw: () => void, signOut: () => void}} session */
 export function shell(session) {
   const title = page.view ? page.view.title(page.params) : t('page.unknown');
+  const user = t('shell.user', { name: session.user.name, role: word('role', session.user.role) });
+  // Verdicts come from the gateway in the user's language.
+  const changed = () => {
+    session.redraw();
+    return reload();
+  };
   return html`
     <button class="skip" @click=${() => document.querySelector('main')?.focus()}>${t('shell.skip')}</button>
+    <div class="rail">
+      <div>
+        <a class="brand" href=${link('overview')} aria-label="RocketMQ MQTT"><img src="icon.svg" alt="" /><span>RocketMQ MQTT</span></a>
+        <nav aria-label=${t('shell.navigation')}>${Object.entries(NAVIGATION).map(([name, views]) => section(name, views))}</nav>
+      </div>
+    </div>
     <header>
-      <a class="brand" href=${link('overview')}>RocketMQ MQTT</a>
-      ${searchField()}
-      <nav aria-label=${t('shell.navigation')}>
-        ${NAVIGATION.filter(([, operation]) => offers(operation)).map(
-          ([name]) => html`<a href=${link(name)} aria-current=${page.name === name ? 'page' : nothing}>${t(`nav.${name}`)}</a>`,
-        )}
-      </nav>
+      ${searchField()} ${preferences(changed)} <small class="wide">${user}</small>
+      ${offers('signOut') ? html`<button class="quiet" @click=${session.signOut}>${t('shell.signOut')}</button>` : nothing}
     </header>
     <main tabindex="-1" aria-busy=${String(page.data === undefined && !page.problem && page.view !== undefined)}>
       <div class="heading">
@@ -44,18 +49,25 @@ export function shell(session) {
           ? html`<button class="quiet" @click=${togglePause} aria-pressed=${String(page.isPaused)}>
               ${page.isPaused ? t('page.continue') : t('page.pause')}
             </button>`
-          : nothing}
+          : html`<button class="quiet" @click=${reload}>${t('page.reload')}</button>`}
+        ${page.view?.tools?.(page.params)}
       </div>
       ${page.problem ? problemBox(page.problem) : nothing}
       ${page.data !== undefined ? page.view?.render(page.data, page.params) : page.problem || !page.view ? nothing : html`<p class="muted">${t('page.loading')}</p>`}
     </main>
-    <footer>
-      ${curlCommands()} ${preferences(session.redraw)}
-      <span>${t('shell.user', { name: session.user.name, role: word('role', session.user.role) })}</span>
-      ${offers('signOut') ? html`<button class="quiet" @click=${session.signOut}>${t('shell.signOut')}</button>` : nothing}
-    </footer>
+    <footer>${curlCommands()}</footer>
     ${notice()}
   `;
+}
+
+/** @param {string} name @param {Record<string, string>} views */
+function section(name, views) {
+  const offered = Object.keys(views).filter((view) => offers(views[view]));
+  const current = PARENTS[page.name] ?? page.name;
+  return offered.length === 0
+    ? nothing
+    : html`<h2>${t(`section.${name}`)}</h2>
+        ${offered.map((view) => html`<a href=${link(view)} aria-current=${current === view ? 'page' : nothing}>${icon(view)} ${t(`nav.${view}`)}</a>`)}`;
 }
 
 let typing = 0;
@@ -98,18 +110,12 @@ export function preferences(redraw) {
     redraw();
   };
   return html`
-    <label>
-      ${t('shell.language')}
-      <select @change=${choose('language')}>
-        ${Object.entries(LANGUAGES).map(([key, name]) => html`<option value=${key} .selected=${key === currentLanguage()}>${name}</option>`)}
-      </select>
-    </label>
-    <label>
-      ${t('shell.theme')}
-      <select @change=${choose('theme')}>
-        ${THEMES.map((key) => html`<option value=${key} .selected=${key === currentTheme()}>${t(`theme.${key}`)}</option>`)}
-      </select>
-    </label>
+    <select aria-label=${t('shell.language')} @change=${choose('language')}>
+      ${Object.entries(LANGUAGES).map(([key, name]) => html`<option value=${key} .selected=${key === currentLanguage()}>${name}</option>`)}
+    </select>
+    <select aria-label=${t('shell.theme')} @change=${choose('theme')}>
+      ${THEMES.map((key) => html`<option value=${key} .selected=${key === currentTheme()}>${t(`theme.${key}`)}</option>`)}
+    </select>
   `;
 }
 

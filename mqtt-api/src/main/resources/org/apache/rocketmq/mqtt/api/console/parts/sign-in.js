@@ -12,7 +12,7 @@ export function signIn(open) {
     document.title = 'RocketMQ MQTT';
     const refusal = problem && new Error(problem.status === 401 ? t('signIn.refused') : problemText(problem));
     render(
-      html`<main class="sign-in">
+      html`<main class="card sign-in">
           <h1>RocketMQ MQTT</h1>
           <form @submit=${submit}>
             <label>${t('signIn.token')} <input type="password" name="token" required autofocus autocomplete="current-password" /></label>

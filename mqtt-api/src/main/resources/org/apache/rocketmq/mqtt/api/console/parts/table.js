@@ -12,7 +12,7 @@ import { t } from '../core/texts.js';
 
 /** @param {{caption: unknown, columns: Column[], items: any[], empty: unknown}} options */
 export function table({ caption, columns, items, empty }) {
-  if (items.length === 0) return html`<p class="muted">${empty}</p>`;
+  if (items.length === 0) return html`<p class="empty">${empty}</p>`;
   return html`<div class="scroll">
     <table>
       <caption>

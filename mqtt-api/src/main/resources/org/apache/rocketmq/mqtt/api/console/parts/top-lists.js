@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The lists of clients that probably need attention. */
+/** The lists of clients and groups that probably need attention. */
 import { html } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { attention, offers } from '../core/contract.js';
-import { size, visible } from '../core/format.js';
+import { duration, secondsSince, size, visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { rich, t, word } from '../core/texts.js';
 import { table } from './table.js';
@@ -13,25 +13,56 @@ import { problemBox, unreachedNote } from './verdict.js';
  * @typedef {object} TopList
  * @property {string} name
  * @property {string} operation
- * @property {string} [by] The property that sorts the list and tells who needs attention, in place of `value`.
+ * @property {string} [by] The property that sorts the list.
+ * @property {string} [severity] Without it, no item needs attention.
+ * @property {(item: any) => boolean} [isAlarming]
  * @property {(item: any) => unknown} describe
  */
 
 /** @type {TopList[]} */
 const LISTS = [
-  { name: 'reconnects', operation: 'topReconnects', by: 'withoutDisconnect', describe: describeReconnects },
-  { name: 'denied', operation: 'topDenied', describe: describeDenied },
-  { name: 'behind', operation: 'topBehind', describe: ({ value }) => t('top.behind.what', { n: value }) },
-  { name: 'rate', operation: 'topRate', describe: describeRate },
+  { name: 'refused', operation: 'refusals', severity: 'error', isAlarming: ({ count }) => count >= attention.refused, describe: describeRefusal },
+  {
+    name: 'reconnects',
+    operation: 'topReconnects',
+    by: 'withoutDisconnect',
+    severity: 'error',
+    isAlarming: ({ withoutDisconnect }) => withoutDisconnect >= attention.reconnects,
+    describe: describeReconnects,
+  },
+  { name: 'denied', operation: 'topDenied', severity: 'error', isAlarming: ({ value }) => value >= attention.denied, describe: describeDenied },
+  { name: 'groups', operation: 'groups', severity: 'warning', isAlarming: isBehind, describe: describeGroup },
+  {
+    name: 'behind',
+    operation: 'topBehind',
+    severity: 'warning',
+    isAlarming: ({ value, isGroup }) => !isGroup && value >= attention.behind,
+    describe: ({ value }) => t('top.behind.what', { n: value }),
+  },
+  { name: 'rate', operation: 'topRate', describe: ({ value, bytesPerSecond }) => t('top.rate.what', { n: value, size: size(bytesPerSecond) }) },
 ];
 
 export const topLists = () => LISTS.filter(({ operation }) => offers(operation));
 
-/** @param {TopList} list @param {number} limit @param {AbortSignal} signal */
-export const loadTop = (list, limit, signal) => settled(call(list.operation, { limit, by: list.by }, { signal }));
+/** @param {TopList} list @param {number} limit @param {AbortSignal} signal @param {string} [address] Of refused connections. */
+export async function loadTop(list, limit, signal, address) {
+  const page = await settled(call(list.operation, { limit, by: list.by, address }, { signal }));
+  return list.name === 'groups' && page.items ? { items: page.items.filter(isBehind).sort((a, b) => b.behind - a.behind) } : page;
+}
 
 /** @param {TopList} list @param {any} item */
-export const needsAttention = ({ by = 'value', name }, item) => item[by] >= attention[name];
+export const needsAttention = (list, item) => list.isAlarming?.(item) ?? false;
+
+/** A busy group always has many unfinished messages, but they are young. Without members, a few may well wait. */
+export function isBehind({ members, behind = 0, unfinished, oldestAt }) {
+  return behind - unfinished >= attention.behind || (members > 0 && oldestAt !== undefined && secondsSince(oldestAt) >= attention.slowSeconds);
+}
+
+/** A client, a group, or the address of a connection that never told its client id. */
+export function subjectLink({ id, client, isGroup, address }) {
+  if (id || isGroup) return html`<a href=${link('group', { id: id ?? client })}>${visible(id ?? client)}</a>`;
+  return html`<a href=${client ? link('client', { id: client }) : link('trouble', { list: 'refused', address })}>${visible(client ?? address)}</a>`;
+}
 
 /** @param {TopList} list @param {any} page What `loadTop` returned. */
 export function topTable(list, page) {
@@ -42,7 +73,7 @@ export function topTable(list, page) {
       empty: t(`top.${list.name}.none`),
       items: page.items,
       columns: [
-        { label: t('client'), cell: ({ client }) => html`<a href=${link('client', { id: client })}>${visible(client)}</a>` },
+        { label: t(list.name === 'groups' ? 'group' : 'client'), cell: subjectLink },
         { label: t('top.what'), cell: list.describe },
       ],
     })}
@@ -50,8 +81,14 @@ export function topTable(list, page) {
   `;
 }
 
-function describeRate({ value, bytesPerSecond }) {
-  return t('top.rate.what', { n: value, size: size(bytesPerSecond) });
+function describeRefusal({ count, reason, detail, address, at }) {
+  const why = html`<strong>${word('refusal', reason)}</strong>${detail ? html` (${visible(detail)})` : ''}`;
+  return rich('top.refused.what', { n: count, reason: why, address, time: duration(secondsSince(at)) });
+}
+
+function describeGroup({ behind, members, oldestAt }) {
+  const parts = [t('top.behind.what', { n: behind }), oldestAt && t('diagnosis.group.oldest', { time: duration(secondsSince(oldestAt)) })];
+  return [...parts, t('top.groups.members', { n: members })].filter(Boolean).join(' ');
 }
 
 /** Two devices with the same client id take the connection from each other, from different addresses. */

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { call, settled } from '../core/api.js';
+import { Problem, call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
-import { diagnose } from '../core/diagnosis.js';
+
 import { ago, duration, moment, visible } from '../core/format.js';
-import { t } from '../core/texts.js';
-import { clientActions, deliveryQuestion } from '../parts/client-actions.js';
+import { link } from '../core/route.js';
+import { currentLanguage, t } from '../core/texts.js';
+import { clientActions } from '../parts/client-actions.js';
 import { deniedTable, eventTable, inflightTable, subscriptionTable } from '../parts/client-tables.js';
 import { clientState } from '../parts/clients.js';
 import { deadLetterTable } from '../parts/dead-letters.js';
-import { unreachedNote, verdict } from '../parts/verdict.js';
+import { problemBox, unreachedNote, verdict } from '../parts/verdict.js';
 
 /** @type {import('../core/page.js').View} */
 export const client = {
@@ -17,18 +18,18 @@ export const client = {
   title: ({ id = '' }) => visible(id),
   async load({ id = '' }, signal) {
     const part = (operation, isWanted = true) =>
-      offers(operation) && isWanted ? settled(call(operation, { id, limit: 100 }, { signal })) : { items: [] };
-    const [found, events] = await Promise.all([settled(call('client', { id }, { signal })), part('clientEvents')]);
+      offers(operation) && isWanted ? settled(call(operation, { id, limit: 100, language: currentLanguage() }, { signal })) : { items: [] };
+    const [found, events, diagnosis] = await Promise.all([settled(call('client', { id }, { signal })), part('clientEvents'), part('diagnosis')]);
     const details = found.problem ? withoutSession(id, found.problem, events) : found;
     const [inflight, deadLetters] = await Promise.all([
       part('inflight', details.client.connection?.inflight > 0),
       part('deadLetters', details.deadLetters > 0),
     ]);
-    return { details, events, inflight, deadLetters };
+    return { details, events, diagnosis, inflight, deadLetters };
   },
-  render({ details, events, inflight, deadLetters }, { id }) {
+  render({ details, events, diagnosis, inflight, deadLetters }, { id }) {
     return html`
-      ${verdict(diagnose({ details, events, inflight }))} ${unreachedNote(details.unreached)} ${clientActions(details.client)}
+      ${diagnosis.problem ? problemBox(diagnosis.problem) : verdict(diagnosis.items.map(withGroupLink))} ${unreachedNote(details.unreached)} ${clientActions(details.client)}
       <div class="columns">
         <section class="box">
           <h2>${t('client.connection')}</h2>
@@ -38,14 +39,20 @@ export const client = {
       </div>
       ${deniedTable(events.denials)} ${subscriptionTable(details.subscriptions)} ${inflightTable(inflight)}
       ${deadLetterTable(deadLetters, id, details.deadLetters)}
-      ${deliveryQuestion(id)}
+      
     `;
   },
 };
 
+function withGroupLink(finding) {
+  const { group, advice } = finding;
+  return group ? { ...finding, advice: html`${advice} <a href=${link('group', { id: group })}>${t('group.open')}</a>` } : finding;
+}
+
 /** A device without a stored session is unknown as soon as its connection ends, but its history tells why. */
 function withoutSession(id, problem, { items = [], denials = [], unreached = [] }) {
-  if (problem.status !== 404 || (items.length === 0 && denials.length === 0)) throw problem;
+  if (problem.status !== 404) throw problem;
+  if (items.length === 0 && denials.length === 0) throw new Problem({ status: 404, code: problem.code, detail: t('client.unknown', { id }) });
   const disconnectedAt = items.find(({ kind }) => kind === 'disconnected')?.at;
   return { client: { id, state: 'away', persistent: false, disconnectedAt }, subscriptions: [], behind: 0, isComplete: true, deadLetters: 0, unreached };
 }

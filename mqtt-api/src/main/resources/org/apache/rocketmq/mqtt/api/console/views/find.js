@@ -42,6 +42,10 @@ export const find = {
             ? problemBox(clients.problem)
             : clientTable({ items: clients.items, caption: rich('find.clients', { q: visible(q) }), empty: t('find.noClients') })}
           ${unreachedNote(clients.unreached)}
+          ${/^[\d.]+\.\d+$|^[\da-f]*:[\da-f:]+$/i.test(q)
+            ? html`<p><a href=${link('clients', { address: q })}>${t('find.address', { q })}</a></p>
+                <p><a href=${link('trouble', { list: 'refused', address: q })}>${t('find.refused', { q })}</a></p>`
+            : nothing}
           ${clients.next ? html`<p><a href=${link('clients', { prefix: q })}>${t('find.more')}</a></p>` : nothing}
           ${offers('subscribers') || offers('retained')
             ? html`<p><a href=${link('topics', { topic: q })}>${rich('find.topic', { q: visible(q) })}</a></p>`

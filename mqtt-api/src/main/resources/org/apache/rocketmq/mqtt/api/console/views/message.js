@@ -18,10 +18,16 @@ export const message = {
       settled(call('message', { id }, { signal })),
       client && offers('deliveries') ? settled(call('deliveries', { id, client }, { signal })) : undefined,
     ]);
-    return { stored, delivery };
+    const receivers = stored.message && !client ? await settled(call('subscribers', { topic: stored.message.topic, limit: 20 }, { signal })) : {};
+    return { stored, delivery, receivers: receivers.items ?? [] };
   },
-  render: ({ stored, delivery }, { id, client }) => html`
+  render: ({ stored, delivery, receivers }, { id, client }) => html`
     ${delivery ? deliveryVerdict(delivery) : nothing} ${offers('deliveries') ? question(id, client) : nothing}
+    ${receivers.length
+      ? html`<p class="actions">
+          ${[...new Set(receivers.map((one) => one.client))].map((one) => html`<a class="button" href=${link('message', { id, client: one })}>${visible(one)}</a>`)}
+        </p>`
+      : nothing}
     ${stored.problem ? problemBox(stored.problem) : details(stored)}
   `,
 };
@@ -30,7 +36,7 @@ function deliveryVerdict({ problem, verdict: result, text, client, filter, sentA
   if (problem) return problemBox(problem);
   const severity = SEVERITY[result] ?? 'error';
   const since = sentAt ? html`<br />${t('inflight.since')} ${moment(sentAt)}` : nothing;
-  const evidence = html`<a href=${link('client', { id: client })}>${visible(client)}</a> ${filter ? visible(filter) : nothing} – ${text}${since}`;
+  const evidence = html`<a href=${link(client.startsWith('$share/') ? 'group' : 'client', { id: client })}>${visible(client)}</a> ${filter ? visible(filter) : nothing} – ${text}${since}`;
   return verdict([{ severity, text: word('delivery', result), advice: evidence }]);
 }
 
@@ -46,7 +52,7 @@ function question(id, client = '') {
 }
 
 function details({ id, broker, storedAt, retain, message: content }) {
-  const { topic, qos, publisher, payloadBytes, contentType, expiresAt, userProperties = [] } = content;
+  const { topic, qos, publisher, payloadBytes, contentType, responseTopic, correlationData, expiresAt, userProperties = [] } = content;
   const rows = [
     [t('message.id'), visible(id)],
     [t('topic'), html`<a href=${link('topics', { topic })}>${visible(topic)}</a>`],
@@ -55,6 +61,8 @@ function details({ id, broker, storedAt, retain, message: content }) {
     ['QoS', `${qos}${retain ? `, ${t('message.retain')}` : ''}`],
     [t('message.size'), size(payloadBytes)],
     [t('message.contentType'), contentType && visible(contentType)],
+    [t('message.responseTopic'), responseTopic && visible(responseTopic)],
+    [t('message.correlationData'), correlationData && visible(correlationData)],
     [t('message.expiresAt'), expiresAt && moment(expiresAt)],
     [t('message.properties'), userProperties.length > 0 && userProperties.map(({ name, value }) => html`<div>${visible(name)}: ${visible(value)}</div>`)],
   ];

@@ -1,114 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { call } from '../core/api.js';
-import { attention } from '../core/contract.js';
+import { call, settled } from '../core/api.js';
 import { number } from '../core/format.js';
 import { link } from '../core/route.js';
-import { currentLanguage, hasText, t, word } from '../core/texts.js';
-import { gatewayTable } from '../parts/gateways.js';
-import { loadTop, needsAttention, topLists, topTable } from '../parts/top-lists.js';
-import { verdict } from '../parts/verdict.js';
+import { t } from '../core/texts.js';
+import { attentionCard, loadAttention } from '../parts/attention.js';
+import { figures } from '../parts/figures.js';
+import { findingsOf, isHeard } from '../parts/problems.js';
+import { PERIODS, markList, trends } from '../parts/trends.js';
+import { problemBox, verdict } from '../parts/verdict.js';
 
-const SHOWN = 5;
+/** The last point is the present value for so long. */
+const FRESH_MILLIS = 60000;
 
 /** @type {import('../core/page.js').View} */
 export const overview = {
   every: 5000,
   title: () => t('nav.overview'),
-  async load(params, signal, former) {
-    const lists = topLists().filter(({ name }) => name in attention);
-    const [cluster, ...pages] = await Promise.all([
+
+  tools: ({ period = PERIODS[0] }) =>
+    html`<nav class="choice" aria-label=${t('time')}>
+      ${PERIODS.map((one) => html`<a href=${link('overview', { period: one })} aria-current=${one === period ? 'page' : nothing}>${t(`period.${one}`)}</a>`)}
+    </nav>`,
+
+  async load({ period = PERIODS[0] }, signal) {
+    const ask = (operation, params = {}) => settled(call(operation, params, { signal }));
+    const [state, cluster, lists, hour, longer] = await Promise.all([
       call('overview', {}, { signal }),
-      ...lists.map((list) => loadTop(list, SHOWN, signal)),
+      ask('cluster'),
+      loadAttention(signal),
+      ask('charts'),
+      period === PERIODS[0] ? undefined : ask('charts', { period }),
     ]);
-    const tops = lists.map((list, i) => ({ list, page: withoutKnown(onlyAlarming(pages[i], list), cluster) }));
-    return { cluster, tops, rates: ratesSince(former, cluster), at: performance.now() };
+    const last = hour.items?.at(-1);
+    const now = { ...(last && Date.now() - Date.parse(last.at) < FRESH_MILLIS ? last : {}), connections: connections(state) };
+    return { state, cluster, lists, charts: longer ?? hour, now };
   },
-  render({ cluster, tops, rates }) {
-    return html`
-      ${verdict(findings(cluster, tops))}
-      <dl class="figures">
-        ${figure('connected', cluster.connected)} ${figure('sessions', cluster.sessions)} ${figure('retained', cluster.retained)}
-        ${figure('received', rates.received)} ${figure('sent', rates.sent)}
-      </dl>
-      ${tops.length ? html`<h2>${t('overview.trouble')}</h2>` : nothing}
-      <div class="columns">
-        ${tops.map(
-          ({ list, page }) => html`<section>
-            ${topTable(list, page)}
-            ${page.items?.length === SHOWN ? html`<a href=${link('trouble', { list: list.name })}>${t('overview.all')}</a>` : nothing}
-          </section>`,
-        )}
-      </div>
-      <h2>${t('overview.gateways')}</h2>
-      ${gatewayTable(cluster.gateways)}
-    `;
-  },
+
+  render: ({ state, cluster, lists, charts, now }) => html`
+    <div class="summary">${verdict(findings(state, lists))} ${figures(parts(state, cluster))}</div>
+    <div class="board">
+      ${charts.problem ? problemBox(charts.problem) : trends(charts, now)}
+      <div class="side">${attentionCard(lists)} ${charts.problem ? nothing : markList(charts)}</div>
+    </div>
+  `,
 };
 
-/** Every client has some waiting messages now and then. */
-function onlyAlarming(page, list) {
-  return page.problem ? page : { ...page, items: page.items.filter((item) => needsAttention(list, item)) };
+/** As in the chart: the metadata also counts the sessions of shared groups. */
+const connections = ({ gateways }) => gateways.reduce((sum, gateway) => sum + (gateway.connections ?? 0), 0);
+
+function findings({ verdict: judgement, problems }, lists) {
+  if (problems.length > 0) return findingsOf(problems);
+  const hasTrouble = lists.some(({ items }) => items.length > 0);
+  return [hasTrouble ? { severity: 'warning', text: t('overview.clients') } : { severity: judgement, text: t(`overview.${judgement}`) }];
 }
 
-/** The findings name these gateways already. */
-function withoutKnown(page, { unreached }) {
-  return { ...page, unreached: page.unreached?.filter(({ gateway }) => !unreached.some((known) => known.gateway === gateway)) };
-}
-
-function findings({ verdict: judgement, problems }, tops) {
-  if (judgement === 'ok' && tops.some(({ page }) => page.items?.length > 0)) return [{ severity: 'warning', text: t('overview.clients') }];
-  if (problems.length === 0) return [{ severity: judgement, text: t(`overview.${judgement}`) }];
-  return [...grouped(problems, title)].map(([text, same]) => ({
-    severity: same[0].severity,
-    text,
-    advice: [remedy(same[0]), ...[...grouped(same, (each) => each.text)].map(([said, reports]) => detail(said, reports))],
-  }));
-}
-
-/** A newer gateway may report a cause that has no text yet. */
-function title({ kind, broker, cause }) {
-  return hasText(`cause.${cause}`) ? t(`cause.${cause}`, { broker }) : word('trouble', kind);
-}
-
-/** In English, the detail has the remedy already. */
-function remedy({ broker, cause }) {
-  if (currentLanguage() === 'en' || !hasText(`remedy.${cause}`)) return nothing;
-  return html`<span class="detail">${t(`remedy.${cause}`, { broker })}</span>`;
-}
-
-/** All gateways report the same problem of a broker, so it is shown once. The text is that of their logs. */
-function detail(text, reports) {
-  const gateways = reports.map(({ gateway }) => gateway).filter(Boolean);
-  const where = gateways.length > 1 ? t('overview.onSeveral', { n: gateways.length }) : gateways.map((gateway) => t('overview.on', { gateway }));
-  return html`<span class="detail">${where} <span lang="en">${text}</span></span>`;
-}
-
-function grouped(items, keyOf) {
-  const groups = new Map();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
-}
-
-/** @param {string} name @param {number | undefined} value */
-function figure(name, value) {
-  return value === undefined ? nothing : html`<div><dt>${t(`figure.${name}`)}</dt><dd>${number(value)}</dd></div>`;
-}
-
-/** Messages per second since the former load. */
-function ratesSince(former, cluster) {
-  if (!former) return {};
-  const seconds = (performance.now() - former.at) / 1000;
-  const rate = (metric) => {
-    const [before, now] = [total(former.cluster, metric), total(cluster, metric)];
-    return now === undefined || before === undefined || now < before ? undefined : Math.round((now - before) / seconds);
+function parts({ gateways, sessions, retained }, { brokers, members }) {
+  const count = (label, all, isWell) => {
+    const well = all?.filter(isWell).length;
+    return { label, href: link('cluster'), value: all ? `${well} / ${all.length}` : '–', severity: all && well === all.length ? 'ok' : well ? 'warning' : 'error' };
   };
-  return { received: rate('mqtt_publish_in_total'), sent: rate('mqtt_deliver_total') };
+  return [
+    count(t('overview.gateways'), gateways, ({ state }) => state === 'ready'),
+    count(t('brokers'), brokers, ({ state }) => state === 'ok'),
+    count(t('members'), members, isHeard),
+    { label: t('figure.sessions'), href: link('clients'), value: number(sessions) },
+    { label: t('figure.retained'), href: link('topics', { topic: '#' }), value: number(retained) },
+  ];
 }
 
-/** The sum of all gateways of the cluster; nothing if a gateway or the metric is missing. */
-function total({ gateways: named, problems }, metric) {
-  const gateways = named.filter(({ name }) => !problems.some(({ kind, gateway }) => kind === 'failed' && gateway === name));
-  if (gateways.some(({ counters }) => counters?.[metric] === undefined)) return undefined;
-  return gateways.reduce((sum, { counters }) => sum + counters[metric], 0);
-}
+

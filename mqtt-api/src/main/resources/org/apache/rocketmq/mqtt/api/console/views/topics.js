@@ -1,38 +1,59 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Who receives a topic, and what is retained in it. */
+/** The tree of topics; for one of them its messages, who receives them, and what is retained. */
 import { html, nothing } from '../lit/lit-html.js';
 import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
 import { visible } from '../core/format.js';
-import { go, link } from '../core/route.js';
+import { redraw } from '../core/page.js';
+import { currentRoute, go, link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
+import { loadMessages, messageList } from '../parts/messages.js';
 import { retainedMessage, retainedTable } from '../parts/retained.js';
 import { pager, table } from '../parts/table.js';
+import { loadTree, topicTree } from '../parts/topic-tree.js';
 import { problemBox, unreachedNote } from '../parts/verdict.js';
 
 const isFilter = (topic) => /(^|\/)(\+|#)(\/|$)/.test(topic);
 
 /** @type {import('../core/page.js').View} */
 export const topics = {
-  title: () => t('nav.topics'),
-  async load({ topic = '', after }, signal) {
-    const ask = (operation, params) => (offers(operation) ? settled(call(operation, params, { signal })) : undefined);
-    if (!topic || isFilter(topic)) return { retained: await ask('retained', { filter: topic || '#', after }) };
-    const [retained, subscribers, message] = await Promise.all([
-      ask('retained', { filter: `${topic}/#`, after }),
-      ask('subscribers', { topic, limit: 100 }),
-      ask('retainedMessage', { topic }),
-    ]);
-    const isDeleted = message?.problem?.status === 404;
-    return { retained, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
+  /** The messages of a topic are searched in the brokers, so only the tree is loaded again by itself. */
+  get every() {
+    return currentRoute().params.topic ? undefined : 5000;
   },
-  render: ({ retained, subscribers, message, deleted }, params) => html`
+  title: () => t('nav.topics'),
+
+  async load(params, signal) {
+    const [tree, details] = await Promise.all([loadTree(params.topic ?? '', signal), params.topic ? loadDetails(params, signal) : undefined]);
+    return { tree, details };
+  },
+
+  render: ({ tree, details }, params) => html`
     ${topicForm(params)}
-    ${subscribers ? subscriberTable(subscribers, params.topic) : nothing} ${message ? retainedMessage(message, deleted, params.topic) : nothing}
-    ${retained?.problem ? problemBox(retained.problem) : nothing}
-    ${retained?.items ? html`${retainedTable(retained.items)} ${pager('topics', params, retained.next)}` : nothing}
+    <div class="explorer">${topicTree(tree, params.topic, redraw)} ${details ? html`<section>${detailsOf(details, params)}</section>` : nothing}</div>
   `,
 };
+
+async function loadDetails({ topic, after, before }, signal) {
+  const ask = (operation, params) => (offers(operation) ? settled(call(operation, params, { signal })) : undefined);
+  if (isFilter(topic)) return { retained: await ask('retained', { filter: topic, after }) };
+  const [latest, subscribers, message] = await Promise.all([
+    loadMessages('messages', { topic, after: before }, signal),
+    ask('subscribers', { topic, limit: 100 }),
+    ask('retainedMessage', { topic }),
+  ]);
+  const isDeleted = message?.problem?.status === 404;
+  return { latest, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
+}
+
+function detailsOf({ retained, latest, subscribers, message, deleted }, params) {
+  if (retained) return retained.problem ? problemBox(retained.problem) : html`${retainedTable(retained.items)} ${pager('topics', params, retained.next)}`;
+  return html`
+    <h2>${visible(params.topic)}</h2>
+    ${messageList(latest, 'topics', params)} ${subscribers ? subscriberTable(subscribers, params.topic) : nothing}
+    ${message ? retainedMessage(message, deleted, params.topic) : nothing}
+  `;
+}
 
 function topicForm({ topic = '' }) {
   const submit = (event) => {

@@ -13,7 +13,7 @@ export const trouble = {
   title: () => t('nav.trouble'),
   async load(params, signal) {
     const list = listOf(params);
-    return { list, page: await loadTop(list, 100, signal) };
+    return { list, page: await loadTop(list, 100, signal, params.address) };
   },
   render: ({ list, page }) => html`
     <nav class="tabs" aria-label=${t('nav.trouble')}>

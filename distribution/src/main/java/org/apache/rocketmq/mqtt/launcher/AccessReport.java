@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.GatewayReport;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.tls.Pem;
+import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
+import org.apache.rocketmq.mqtt.cs.access.RuleListing;
+import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
+import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings.CertificateFile;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes who may use this gateway for the REST API. Reads the files of certificates for each request, as they can
+ * be replaced at any time.
+ *
+ * @param users null without {@code auth=file}
+ */
+record AccessReport(
+        Settings configured,
+        Authorizer authorizer,
+        GatewayState stage,
+        @Nullable Users users) implements AccessSource {
+
+    private static final Duration EXPIRES_SOON = Duration.ofDays(14);
+
+    /** A bundle of public authorities has more than a hundred. */
+    private static final int SHOWN_OF_FILE = 10;
+
+    static AccessReport of(Settings settings, Authorizer authorizer, GatewayState stage) {
+        Users users = settings.access().methods().stream()
+                .filter(AccessSettings.Users.class::isInstance)
+                .map(method ->
+                        new FileUsers(((AccessSettings.Users) method).settings().file()))
+                .findFirst()
+                .orElse(null);
+        return new AccessReport(settings, authorizer, stage, users);
+    }
+
+    @Override
+    public List<String> authentication() {
+        return configured.effective().entries().stream()
+                .filter(entry -> entry.key().equals("auth"))
+                .flatMap(entry -> Stream.of(entry.value().strip().split("\\s*,\\s*", -1)))
+                .toList();
+    }
+
+    @Override
+    public List<AccessSource.Listener> listeners() {
+        List<String> urls = stage.urls(); // in the same order, with the ports that were chosen
+        List<AccessSource.Listener> all = new ArrayList<>();
+        for (int i = 0; i < urls.size(); i++) {
+            var listener = configured.connect().listeners().get(i);
+            TlsSettings.Clients clients =
+                    listener.tls() == null ? null : listener.tls().clients();
+            all.add(new AccessSource.Listener(
+                    listener.name(),
+                    urls.get(i),
+                    clients == null ? "none" : clients.required() ? "required" : "optional",
+                    !listener.balancers().isEmpty()));
+        }
+        return all;
+    }
+
+    private Stream<CertificateFile> files() {
+        Stream<CertificateFile> ofListeners = configured.connect().listeners().stream()
+                .flatMap(listener -> Stream.ofNullable(listener.tls()))
+                .flatMap(tls -> Stream.concat(
+                        Stream.of(new CertificateFile("tlsCertificate", tls.certificate(), false)),
+                        Stream.ofNullable(tls.clients())
+                                .map(clients -> new CertificateFile("tlsClientCa", clients.authorities(), true))));
+        return Stream.concat(ofListeners, configured.effective().certificates().stream())
+                .distinct();
+    }
+
+    @Override
+    public List<Certificate> certificates() {
+        return files().flatMap(file -> read(file).stream().limit(SHOWN_OF_FILE)).toList();
+    }
+
+    /** The one that decides first: a chain ends with its first certificate, and trust with its last authority. */
+    private static List<Certificate> read(CertificateFile source) {
+        String file = source.file().toString();
+        Comparator<X509Certificate> byEnd =
+                Comparator.comparing(each -> each.getNotAfter().toInstant());
+        try {
+            return Pem.certificates(source.file()).stream()
+                    .sorted(source.hasAuthorities() ? byEnd.reversed() : byEnd)
+                    .map(each -> new Certificate(
+                            source.use(),
+                            file,
+                            each.getSubjectX500Principal().getName(),
+                            each.getNotAfter().toInstant(),
+                            null))
+                    .toList();
+        } catch (GatewayException e) {
+            return List.of(new Certificate(source.use(), file, null, null, e.getMessage()));
+        }
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return configured.effective().entries().stream()
+                .map(each -> new Setting(each.key(), each.value(), each.source(), each.description()))
+                .toList();
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public Rules rules() {
+        if (authorizer instanceof RuleAuthorizer own) {
+            RuleListing listing = own.listing();
+            return new Rules(
+                    "file",
+                    listing.file().toString(),
+                    configured.acl().allowsOtherwise(),
+                    rules(listing, line -> true).toList());
+        }
+        return authorizer == Authorizer.OPEN
+                ? new Rules("none", null, true, List.of())
+                : new Rules("plugin", authorizer.getClass().getName(), false, List.of());
+    }
+
+    private static Stream<Rule> rules(RuleListing listing, IntPredicate isWanted) {
+        Map<Integer, String> warnings = listing.warnings().stream()
+                .collect(Collectors.toMap(
+                        RuleListing.Line::number, RuleListing.Line::text, (one, two) -> one + "; " + two));
+        return listing.rules().stream()
+                .filter(line -> isWanted.test(line.number()))
+                .map(line -> new Rule(line.number(), line.text(), warnings.get(line.number())));
+    }
+
+    @Override
+    public @Nullable Rule ruleFor(Person client, boolean isSubscription, String topic, Qos qos, boolean retain) {
+        if (!(authorizer instanceof RuleAuthorizer own)) {
+            return null;
+        }
+        int decisive = isSubscription
+                ? own.lineFor(client, new TopicFilter(topic), qos)
+                : own.lineFor(client, new TopicName(topic), qos, retain);
+        return rules(own.listing(), line -> line == decisive).findFirst().orElse(null);
+    }
+
+    Stream<GatewayReport.Warning> warnings() {
+        Instant soon = Instant.now().plus(EXPIRES_SOON);
+        Stream<GatewayReport.Warning> ofCertificates = files().map(
+                        file -> read(file).get(0))
+                .filter(each -> each.expiresAt() == null || each.expiresAt().isBefore(soon))
+                .map(each -> new GatewayReport.Warning(
+                        "certificate",
+                        each.use() + ": "
+                                + Objects.requireNonNullElse(
+                                        each.problem(), each.file() + " is valid until " + each.expiresAt())));
+        Stream<String> ofRules = authorizer instanceof RuleAuthorizer own
+                ? own.listing().warningTexts().stream().limit(3)
+                : Stream.empty();
+        return Stream.concat(ofCertificates, ofRules.map(text -> new GatewayReport.Warning("rules", text)));
+    }
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.access.AuditEntry;
+import org.apache.rocketmq.mqtt.api.access.AuditLog;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.jspecify.annotations.Nullable;
+
+/** The audit logs of all gateways, as one list. */
+public final class AuditResource {
+
+    private final Operation<Question, Entries> find;
+
+    /**
+     * Null stands for any. Gateways of earlier releases know only {@code most}.
+     *
+     * @param text part of the action or the reason, in lower case
+     * @param before position of the last entry of the former page
+     */
+    record Question(
+            int most,
+            AuditEntry.@Nullable Kind kind,
+            @Nullable String who,
+            @Nullable String text,
+            @Nullable String before) {
+
+        List<AuditEntry> select(Stream<AuditEntry> entries) {
+            return entries.filter(this::matches)
+                    .sorted(Comparator.comparing(AuditEntry::at)
+                            .thenComparing(AuditEntry::gateway)
+                            .reversed())
+                    .dropWhile(entry -> before != null && entry.position().compareTo(before) >= 0)
+                    .limit(most)
+                    .toList();
+        }
+
+        private boolean matches(AuditEntry entry) {
+            return (kind == null || entry.kind() == null || kind == entry.kind())
+                    && (who == null || who.equals(entry.who()))
+                    && (text == null
+                            || (entry.action() + " " + Objects.requireNonNullElse(entry.reason(), ""))
+                                    .toLowerCase(Locale.ROOT)
+                                    .contains(text));
+        }
+    }
+
+    record Entries(List<AuditEntry> entries) {}
+
+    record AuditPage(List<AuditEntry> items, @Nullable String next, List<Unreached> unreached) {}
+
+    public AuditResource(AuditLog log, GatewayCalls calls) {
+        find = calls.define(
+                "audit",
+                Question.class,
+                Entries.class,
+                question -> CompletableFuture.completedStage(new Entries(question.select(log.all().stream()))));
+    }
+
+    public List<Route> routes() {
+        return List.of(Route.get("/audit", Role.ADMIN, this::list));
+    }
+
+    private CompletionStage<AuditPage> list(Request request) {
+        int limit = request.limit();
+        String text = request.query("text");
+        Question question = new Question(
+                limit + 1,
+                kind(request.query("kind")),
+                request.query("who"),
+                text == null ? null : text.toLowerCase(Locale.ROOT),
+                request.query("after"));
+        return find.askAll(question).thenApply(answers -> {
+            List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
+            return found.size() > limit
+                    ? new AuditPage(
+                            found.subList(0, limit), found.get(limit - 1).position(), answers.unreached())
+                    : new AuditPage(found, null, answers.unreached());
+        });
+    }
+
+    private static AuditEntry.@Nullable Kind kind(@Nullable String text) {
+        return text == null
+                ? null
+                : Stream.of(AuditEntry.Kind.values())
+                        .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(text))
+                        .findFirst()
+                        .orElseThrow(() -> ApiException.invalidText("kind", text, "change, publish or access"));
+    }
+}

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.api.history.Denials.Denial;
+import org.apache.rocketmq.mqtt.api.resource.ClientResource.ClientDetails;
+import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
+import org.apache.rocketmq.mqtt.api.resource.HistoryResource.Event;
+import org.apache.rocketmq.mqtt.api.resource.HistoryResource.EventPage;
+import org.apache.rocketmq.mqtt.api.resource.InflightReader.InflightMessage;
+import org.apache.rocketmq.mqtt.api.resource.Texts.Language;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says in words what is wrong with a client.
+ *
+ * @param details null if it is not connected and has no stored session
+ * @param groups in which it is a member
+ */
+record ClientFindings(
+        @Nullable ClientDetails details,
+        EventPage history,
+        List<InflightMessage> inflight,
+        List<GroupView> groups,
+        Language texts) {
+
+    private static final String CONNECTED = "connected";
+    private static final String DISCONNECTED = "disconnected";
+
+    /** The most important first; never empty. */
+    List<Finding> all() {
+        Finding sharedId = sharedId();
+        List<Finding> found = new ArrayList<>();
+        Stream.of(refused(), sharedId == null ? reconnects() : sharedId, denied(), slow(), notSubscribed(), expired())
+                .filter(Objects::nonNull)
+                .forEach(found::add);
+        groups.stream().filter(GroupFindings::isBehind).forEach(group -> found.add(GroupFindings.of(group, texts)));
+        if (details != null && details.deadLetters() != null && details.deadLetters() > 0) {
+            String text = texts.text("diagnosis.deadLetters", Map.of("n", details.deadLetters()));
+            found.add(new Finding(Finding.WARNING, "deadLetters", text, null));
+        }
+        if (details != null && !details.isComplete()) {
+            found.add(new Finding(Finding.UNKNOWN, "incomplete", texts.text("diagnosis.incomplete"), null));
+        }
+        boolean hasCause = !found.isEmpty() && found.get(0).severity().equals(Finding.ERROR);
+        boolean isConnecting =
+                details != null && isConnected() && details.client().connection() == null;
+        if (found.isEmpty() || isConnecting || (!isConnected() && (!hasCause || behind() > 0))) {
+            found.add(hasCause ? found.size() : 0, state());
+        }
+        return found;
+    }
+
+    private boolean isConnected() {
+        return details != null && details.client().gateway() != null;
+    }
+
+    private long behind() {
+        return details == null ? 0 : details.behind();
+    }
+
+    private Stream<Event> events(String kind) {
+        return history.items().stream().filter(event -> event.kind().equals(kind));
+    }
+
+    private Stream<Event> recent(String kind) {
+        Instant since = Instant.now().minusSeconds(Contract.attention("recentSeconds"));
+        return events(kind).filter(event -> event.at().isAfter(since));
+    }
+
+    private Finding state() {
+        if (details != null && isConnected()) {
+            Client.Connection connection = details.client().connection();
+            return connection == null
+                    ? new Finding(Finding.UNKNOWN, "connecting", texts.text("diagnosis.connecting"), null)
+                    : new Finding(
+                            Finding.OK,
+                            CONNECTED,
+                            texts.text("diagnosis.connected", Map.of("time", texts.since(connection.connectedAt()))),
+                            null);
+        }
+        Instant since = details == null
+                ? events(DISCONNECTED).map(Event::at).findFirst().orElse(null)
+                : details.client().disconnectedAt();
+        return new Finding(
+                Finding.WARNING,
+                "away",
+                since == null
+                        ? texts.text("diagnosis.awayUnknown")
+                        : texts.text("diagnosis.away", Map.of("time", texts.since(since))),
+                behind() > 0
+                        ? texts.text("diagnosis.away.waiting", Map.of("n", behind()))
+                        : texts.text("diagnosis.away.nothing"));
+    }
+
+    /** A refusal before the last connection is solved. One during it comes from another device with this id. */
+    private @Nullable Finding refused() {
+        Event last = (isConnected() ? recent("refused") : events("refused"))
+                .findFirst()
+                .orElse(null);
+        Client.Connection connection = details == null ? null : details.client().connection();
+        if (last == null
+                || events(CONNECTED).anyMatch(event -> event.at().isAfter(last.at()))
+                || (connection != null && connection.connectedAt().isAfter(last.at()))) {
+            return null;
+        }
+        String reason = String.valueOf(last.reason());
+        String text = texts.text(
+                isConnected() ? "diagnosis.refused.other" : "diagnosis.refused",
+                Map.of(
+                        "n", Objects.requireNonNullElse(last.count(), 1L),
+                        "reason",
+                                texts.word("refusal", reason)
+                                        + (last.detail() == null ? "" : " (" + last.detail() + ")"),
+                        "address", String.valueOf(last.address()),
+                        "time", texts.since(last.at())));
+        return new Finding(
+                isConnected() ? Finding.WARNING : Finding.ERROR,
+                "refused",
+                text,
+                texts.find("refusalAdvice." + reason));
+    }
+
+    /** Two devices with one client id take the connection from each other. */
+    private @Nullable Finding sharedId() {
+        List<Event> takeovers = recent(DISCONNECTED)
+                .filter(event -> event.otherAddress() != null)
+                .toList();
+        if (takeovers.size() < Contract.attention("takeovers")) {
+            return null;
+        }
+        List<String> addresses = takeovers.stream()
+                .flatMap(event -> Stream.of(String.valueOf(event.address()), String.valueOf(event.otherAddress())))
+                .distinct()
+                .toList();
+        String kind = addresses.size() < 2 ? "takeovers" : "sharedId";
+        return new Finding(
+                Finding.ERROR,
+                kind,
+                texts.text(
+                        "diagnosis." + kind, Map.of("n", takeovers.size(), "addresses", String.join(", ", addresses))),
+                texts.text("diagnosis." + kind + ".advice"));
+    }
+
+    /** A device that wakes for each message closes its connections with a normal DISCONNECT. */
+    private @Nullable Finding reconnects() {
+        long connects = recent(CONNECTED).count();
+        Map<String, Long> ends = recent(DISCONNECTED)
+                .collect(Collectors.groupingBy(
+                        event -> String.valueOf(event.reason()), HashMap::new, Collectors.counting()));
+        long normal = Objects.requireNonNullElse(ends.remove("disconnect"), 0L);
+        String reason = ends.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("");
+        boolean isExplained =
+                reason.equals("not_authorized") && !history.denials().isEmpty();
+        if (connects - normal < Contract.attention("reconnects") || isExplained) {
+            return null;
+        }
+        return new Finding(
+                Finding.ERROR,
+                "reconnects",
+                texts.text("diagnosis.reconnects", Map.of("n", connects, "reason", texts.word("reason", reason))),
+                texts.find("advice." + reason));
+    }
+
+    private @Nullable Finding denied() {
+        if (history.denials().isEmpty()) {
+            return null;
+        }
+        Denial last = history.denials().get(0);
+        return new Finding(
+                Finding.ERROR,
+                "denied",
+                texts.text(
+                        "diagnosis.denied",
+                        Map.of("action", texts.word("action", last.action()), "topic", last.topic())),
+                last.rule().isEmpty() ? null : texts.text("diagnosis.rule", Map.of("rule", last.rule())));
+    }
+
+    /** A client that acknowledges in time has only young messages in flight. */
+    private @Nullable Finding slow() {
+        Client.Connection connection = details == null ? null : details.client().connection();
+        if (connection == null) {
+            return null;
+        }
+        Instant oldest = inflight.stream()
+                .flatMap(message -> Stream.ofNullable(connection.behind() > 0 ? message.storedAt() : message.sentAt()))
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+        boolean isLate =
+                oldest != null && oldest.isBefore(Instant.now().minusSeconds(Contract.attention("slowSeconds")));
+        if (!isLate && connection.behind() < Contract.attention("behind")) {
+            return null;
+        }
+        String unacknowledged = oldest == null
+                ? ""
+                : texts.text("diagnosis.slow.advice", Map.of("n", connection.inflight(), "time", texts.since(oldest)));
+        return connection.behind() == 0
+                ? new Finding(Finding.WARNING, "slow", unacknowledged, null)
+                : new Finding(
+                        Finding.WARNING,
+                        "slow",
+                        texts.text("diagnosis.slow", Map.of("n", connection.behind())),
+                        (unacknowledged + " " + texts.text("diagnosis.slow.remedy")).strip());
+    }
+
+    private long lastEpoch() {
+        return events(CONNECTED).mapToLong(Event::epoch).max().orElse(0);
+    }
+
+    /** Counts the filters that are still missing, from the last connection on: devices subscribe when they connect. */
+    private @Nullable Finding notSubscribed() {
+        long epoch = lastEpoch();
+        Set<String> missing = recent("notSubscribed")
+                .filter(event -> event.epoch() >= epoch)
+                .map(event -> String.valueOf(event.detail()))
+                .collect(Collectors.toCollection(HashSet::new));
+        if (details != null) {
+            details.subscriptions().forEach(each -> missing.remove(each.filter()));
+        }
+        return counted(Finding.ERROR, "notSubscribed", missing.size());
+    }
+
+    /** Counts for the last connection only, however long it lasts. */
+    private @Nullable Finding expired() {
+        long epoch = lastEpoch();
+        long messages = events("messagesExpired")
+                .filter(event -> event.epoch() >= epoch)
+                .mapToLong(event -> Objects.requireNonNullElse(event.count(), 0L))
+                .sum();
+        return counted(Finding.WARNING, "expired", messages);
+    }
+
+    private @Nullable Finding counted(String severity, String kind, long count) {
+        return count == 0
+                ? null
+                : new Finding(
+                        severity,
+                        kind,
+                        texts.text("diagnosis." + kind, Map.of("n", count)),
+                        texts.text("diagnosis." + kind + ".advice"));
+    }
+}

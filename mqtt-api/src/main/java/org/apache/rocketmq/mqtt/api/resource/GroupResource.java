@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
+import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
+import org.apache.rocketmq.mqtt.common.internal.GroupIds;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
+import org.jspecify.annotations.Nullable;
+
+/** Shared groups: their members and backlog; moving and deleting them. A group has a stored session, like a client. */
+public record GroupResource(Groups groups, ClientResource clients, PositionResource positions, Texts texts) {
+
+    /** A group without members takes requests to all brokers. */
+    private static final int MAX_LISTED = 200;
+
+    private static final int MAX_MEMBERS = 500;
+
+    record GroupPage(List<GroupView> items, @Nullable String next) {}
+
+    record GroupDetails(GroupView group, List<Finding> findings, List<Client> members, List<Unreached> unreached) {}
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/groups", Role.VIEWER, this::list),
+                Route.get("/groups/{id}", Role.VIEWER, this::show),
+                Route.put("/groups/{id}/position", Role.OPERATOR, this::move).withAuditedBody(),
+                Route.delete("/groups/{id}", Role.OPERATOR, this::delete));
+    }
+
+    private static ClientId id(Request request) {
+        String text = request.path("id");
+        ClientId id = TopicFilter.fault(text) == null ? GroupIds.of(new TopicFilter(text)) : null;
+        if (id == null) {
+            throw ApiException.invalidText("id", text, "a shared subscription such as $share/workers/orders/#");
+        }
+        return id;
+    }
+
+    private CompletionStage<GroupPage> list(Request request) {
+        ClientDirectory.Selection all = new ClientDirectory.Selection(TopicFilter.SHARED, null, null);
+        return clients.directory()
+                .list(all, request.query("after"), Math.min(MAX_LISTED, request.limit()))
+                .thenCompose(page -> groups.describe(page.entries().stream()
+                                .map(entry -> entry.client().value())
+                                .toList())
+                        .thenApply(items -> new GroupPage(items, page.next())));
+    }
+
+    private CompletionStage<GroupView> find(ClientId id) {
+        return groups.describe(List.of(id.value()))
+                .thenApply(found -> found.stream()
+                        .findFirst()
+                        .orElseThrow(() -> new ApiException(
+                                ApiException.Code.NOT_FOUND, "group: " + id + " (expected: one of /groups)")));
+    }
+
+    private CompletionStage<GroupDetails> show(Request request) {
+        ClientId id = id(request);
+        Texts.Language language = texts.of(request);
+        return find(id).thenCombine(
+                        groups.members(id, MAX_MEMBERS),
+                        (group, members) -> new GroupDetails(
+                                group,
+                                List.of(GroupFindings.of(group, language)),
+                                members.answers().stream()
+                                        .flatMap(part -> part.connections().stream())
+                                        .map(Client::of)
+                                        .sorted(Comparator.comparing(Client::id))
+                                        .limit(MAX_MEMBERS)
+                                        .toList(),
+                                members.unreached()));
+    }
+
+    private CompletionStage<Changed> move(Request request) {
+        ClientId id = id(request);
+        long millis = PositionResource.target(request);
+        return find(id).thenCompose(group -> positions.move(id, millis));
+    }
+
+    /** Connected members stay subscribed, so their group begins again, with new messages. */
+    private CompletionStage<Changed> delete(Request request) {
+        ClientId id = id(request);
+        return find(id).thenCompose(group -> clients.forget(id));
+    }
+}

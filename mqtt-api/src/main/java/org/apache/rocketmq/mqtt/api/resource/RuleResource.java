@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.api.report.AccessSource.Rule;
+import org.apache.rocketmq.mqtt.api.report.AccessSource.Rules;
+import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.jspecify.annotations.Nullable;
+
+/** The access rules, and what they decide about a request. */
+public final class RuleResource {
+
+    private static final String PUBLISH = "publish";
+    private static final String SUBSCRIBE = "subscribe";
+
+    private final AccessSource source;
+    private final PublishChecks checks;
+    private final ClientOperations clients;
+    private final GatewayCalls calls;
+    private final Operation<Range, RulePage> list;
+    private final Operation<Question, Decision> decide;
+
+    record Range(int afterLine, int most) {}
+
+    /** @param warnings how many rules of the file have one */
+    record RulePage(
+            String gateway,
+            String kind,
+            @Nullable String name,
+            boolean allowsOtherwise,
+            long warnings,
+            List<Rule> items,
+            @Nullable String next) {}
+
+    record Question(String client, String user, String address, String action, String topic, int qos, boolean retain) {}
+
+    /**
+     * What a gateway decides.
+     *
+     * @param by rule, default (no rule matches), open (there are no rules), plugin, limit or reserved
+     */
+    record Decision(
+            String gateway,
+            boolean isAllowed,
+            String by,
+            String text,
+            @Nullable Rule rule) {}
+
+    /** @param others the decisions of the gateways that decide otherwise, because their files differ */
+    record Verdict(
+            Question request,
+            boolean isAllowed,
+            String by,
+            String text,
+            @Nullable Rule rule,
+            List<Decision> others,
+            List<Unreached> unreached) {}
+
+    public RuleResource(AccessSource source, PublishChecks checks, ClientOperations clients, GatewayCalls calls) {
+        this.source = source;
+        this.checks = checks;
+        this.clients = clients;
+        this.calls = calls;
+        list = calls.define(
+                "rules.list", Range.class, RulePage.class, range -> CompletableFuture.completedStage(page(range)));
+        decide = calls.define(
+                "rules.decide",
+                Question.class,
+                Decision.class,
+                question -> CompletableFuture.completedStage(decide(question)));
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/rules", Role.VIEWER, this::list), Route.get("/rules/decision", Role.VIEWER, this::verdict));
+    }
+
+    private CompletionStage<RulePage> list(Request request) {
+        String after = request.query("after");
+        int line = after == null ? 0 : Request.parse("after", after, Integer::valueOf, "the number of a line");
+        return list.ask(SetupResource.gateway(request, calls), new Range(line, request.limit()));
+    }
+
+    private RulePage page(Range range) {
+        Rules rules = source.rules();
+        List<Rule> later = rules.items().stream()
+                .filter(rule -> rule.line() > range.afterLine)
+                .toList();
+        List<Rule> shown = later.subList(0, Math.min(range.most, later.size()));
+        return new RulePage(
+                calls.nodes().self(),
+                rules.kind(),
+                rules.name(),
+                rules.allowsOtherwise(),
+                rules.items().stream().filter(rule -> rule.warning() != null).count(),
+                shown,
+                shown.size() < later.size()
+                        ? Integer.toString(shown.get(shown.size() - 1).line())
+                        : null);
+    }
+
+    /** The user and the address of a connected client need not be given. */
+    private CompletionStage<Verdict> verdict(Request request) {
+        ClientId client = Request.parse("client", request.required("client"), ClientId::new, "a client id");
+        String action = request.required("action");
+        String topic = request.required("topic");
+        switch (action) {
+            case PUBLISH -> Request.parse("topic", topic, TopicName::new, "a topic");
+            case SUBSCRIBE -> Request.parse("topic", topic, RuleResource::filterOf, "a topic filter");
+            default -> throw ApiException.invalidText("action", action, "publish or subscribe");
+        }
+        String level = request.query("qos");
+        Qos qos = PublishRequest.qos(level == null ? 1 : Request.parse("qos", level, Integer::valueOf, "0, 1 or 2"));
+        boolean retain = request.flag("retain", false);
+        String user = request.query("user");
+        String address = request.query("address");
+        if (address != null && Network.addressOf(address) == null) {
+            throw ApiException.invalidText("address", address, "an IP address");
+        }
+        return clients.find.askLiving(new Ids(List.of(client.value()))).thenCompose(found -> {
+            Optional<Client.Connection> connection = found.answers().stream()
+                    .flatMap(part -> part.connections().stream())
+                    .map(Client.Connected::connection)
+                    .findFirst();
+            return verdict(new Question(
+                    client.value(),
+                    user != null
+                            ? user
+                            : connection.map(Client.Connection::user).orElse(""),
+                    address != null
+                            ? address
+                            : connection.map(Client.Connection::address).orElse(""),
+                    action,
+                    topic,
+                    qos.level(),
+                    retain));
+        });
+    }
+
+    /** The rules see a shared subscription without its group. */
+    private static TopicFilter filterOf(String text) {
+        TopicFilter topics = new TopicFilter(text).withoutGroup();
+        if (topics == null) {
+            throw new IllegalArgumentException(text + " (expected: $share/NAME/FILTER)");
+        }
+        return topics;
+    }
+
+    private CompletionStage<Verdict> verdict(Question question) {
+        Decision own = decide(question);
+        return decide.askOthers(question)
+                .thenApply(answers -> new Verdict(
+                        question,
+                        own.isAllowed,
+                        own.by,
+                        own.text,
+                        own.rule,
+                        answers.answers().stream()
+                                .filter(each -> each.isAllowed != own.isAllowed)
+                                .toList(),
+                        answers.unreached()));
+    }
+
+    private Decision decide(Question question) {
+        String self = calls.nodes().self();
+        boolean isSubscription = question.action.equals(SUBSCRIBE);
+        String topic = isSubscription ? filterOf(question.topic).value() : question.topic;
+        String limits = checks.exceededLimits(topic);
+        if (limits != null) {
+            return new Decision(self, false, "limit", "Denied: the topic may have " + limits + ".", null);
+        }
+        if (!isSubscription && SystemTopics.showsClients(topic)) {
+            return new Decision(self, false, "reserved", "Denied: only gateways publish to this topic.", null);
+        }
+        Person person = new Person(new ClientId(question.client), question.user, question.address);
+        Qos qos = Qos.of(question.qos);
+        boolean isAllowed = isAllowed(person, isSubscription, topic, qos, question.retain);
+        if (!isAllowed
+                && SystemTopics.showsClients(topic)
+                && checks.authorizer().maySubscribe(person, filterOf(topic), qos)) {
+            String text = "Denied: only a rule with topic=" + SystemTopics.CLIENTS + "... allows it.";
+            return new Decision(self, false, "reserved", text, null);
+        }
+        return explained(isAllowed, source.ruleFor(person, isSubscription, topic, qos, question.retain));
+    }
+
+    private boolean isAllowed(Person person, boolean isSubscription, String topic, Qos qos, boolean retain) {
+        Authorizer authorizer = checks.authorizer();
+        if (!isSubscription) {
+            return authorizer.mayPublish(person, new TopicName(topic), qos, retain);
+        }
+        return SystemTopics.showsClients(topic)
+                ? authorizer.maySeeClients(person, new TopicFilter(topic), qos)
+                : authorizer.maySubscribe(person, new TopicFilter(topic), qos);
+    }
+
+    private Decision explained(boolean isAllowed, @Nullable Rule rule) {
+        String self = calls.nodes().self();
+        String word = isAllowed ? "Allowed" : "Denied";
+        Rules rules = source.rules();
+        if (rule != null) {
+            String text = word + " by line " + rule.line() + " of " + rules.name() + ": " + rule.text();
+            return new Decision(self, isAllowed, "rule", text, rule);
+        }
+        return switch (rules.kind()) {
+            case "file" -> new Decision(self, isAllowed, "default", word + " by aclDefault: no rule matches.", null);
+            case "plugin" -> new Decision(self, isAllowed, "plugin", word + " by " + rules.name() + ".", null);
+            default -> new Decision(self, isAllowed, "open", word + ": there are no rules.", null);
+        };
+    }
+}

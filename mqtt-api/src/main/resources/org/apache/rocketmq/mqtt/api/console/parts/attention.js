@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The clients and groups that need attention, in one list. */
+import { html, nothing } from '../lit/lit-html.js';
+import { link } from '../core/route.js';
+import { t } from '../core/texts.js';
+import { loadTop, needsAttention, subjectLink, topLists } from './top-lists.js';
+import { problemBox } from './verdict.js';
+
+const SHOWN = 3;
+
+/** @param {AbortSignal} signal */
+export function loadAttention(signal) {
+  const lists = topLists().filter(({ severity }) => severity);
+  return Promise.all(
+    lists.map(async (list) => {
+      const { problem, items = [] } = await loadTop(list, 100, signal);
+      return { list, problem, items: items.filter((item) => needsAttention(list, item)) };
+    }),
+  );
+}
+
+/** @param {{list: any, problem?: Error, items: any[]}[]} lists */
+export function attentionCard(lists) {
+  const problem = lists.find((one) => one.problem)?.problem;
+  return html`<section class="card attention">
+    <h2>${t('overview.trouble')}</h2>
+    ${problem ? problemBox(problem) : nothing}
+    ${lists.some(({ items }) => items.length > 0) || problem ? nothing : html`<p class="calm">${t('overview.calm')}</p>`}
+    <ul class="rows">
+      ${lists.map(({ list, items }) => [
+        items.slice(0, SHOWN).map(
+          (item) => html`<li>
+            <span class="badge ${list.severity}">${t(`top.${list.name}.title`)}</span> ${subjectLink(item)}
+            <p>${list.describe(item)}</p>
+          </li>`,
+        ),
+        items.length > SHOWN ? html`<li><a href=${link('trouble', { list: list.name })}>${t('overview.all')}</a></li>` : nothing,
+      ])}
+    </ul>
+  </section>`;
+}

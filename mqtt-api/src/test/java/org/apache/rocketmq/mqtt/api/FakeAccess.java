@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.api.report.AccessSource;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+
+/** One listener, two rules and users in memory. Each user may publish below its name. */
+final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
+
+    private static final Rule OWN = new Rule(1, "allow publish topic=%u/#", null);
+    private static final Rule OTHERS = new Rule(4, "deny both topic=*", "* is no wildcard");
+
+    final Map<String, String> hashes = new ConcurrentHashMap<>();
+    volatile boolean allowsAll;
+
+    @Override
+    public boolean mayPublish(Person client, TopicName topic, Qos qos, boolean retain) {
+        return allowsAll || topic.firstLevel().equals(client.user());
+    }
+
+    @Override
+    public boolean maySubscribe(Person client, TopicFilter filter, Qos qos) {
+        return false;
+    }
+
+    @Override
+    public List<String> authentication() {
+        return List.of("file");
+    }
+
+    @Override
+    public List<Listener> listeners() {
+        return List.of(new Listener("tls", "tls://0.0.0.0:8883", "required", false));
+    }
+
+    @Override
+    public List<Certificate> certificates() {
+        return List.of(new Certificate("tlsCertificate", "conf/cert.pem", "CN=gateway", Instant.EPOCH, null));
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return List.of(new Setting("auth", "file", "service.conf", "How clients prove their identity."));
+    }
+
+    @Override
+    public Rules rules() {
+        return new Rules("file", "conf/acl.conf", false, List.of(OWN, OTHERS));
+    }
+
+    @Override
+    public Rule ruleFor(Person client, boolean isSubscription, String topic, Qos qos, boolean retain) {
+        return !isSubscription && mayPublish(client, new TopicName(topic), qos, retain) ? OWN : OTHERS;
+    }
+
+    @Override
+    public Users users() {
+        return this;
+    }
+
+    @Override
+    public List<String> names() {
+        return List.copyOf(hashes.keySet());
+    }
+
+    @Override
+    public String hashOf(String name, String password, boolean isForScram) {
+        return "hash-" + password.length();
+    }
+
+    @Override
+    public boolean put(String name, String hash) {
+        return hashes.put(name, hash) != null;
+    }
+
+    @Override
+    public boolean delete(String name) {
+        return hashes.remove(name) != null;
+    }
+}

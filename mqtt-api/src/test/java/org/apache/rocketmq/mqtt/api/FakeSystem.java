@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+
+/** The state of a gateway, its brokers and its shared groups, which a test sets. */
+final class FakeSystem implements SystemSource, LocalSubscriptions {
+
+    private final FakeClients clients;
+    private final Instant startedAt = Instant.now();
+
+    volatile String brokerState = "ok";
+    volatile List<Group> groups = List.of();
+    volatile List<String> filters = List.of();
+
+    FakeSystem(FakeClients clients) {
+        this.clients = clients;
+    }
+
+    @Override
+    public Counters counters() {
+        return new Counters(startedAt, 0, 0, 4, 10, 0);
+    }
+
+    @Override
+    public Machine machine() {
+        return new Machine(1 << 20, 1 << 30, 0, 2, 30);
+    }
+
+    @Override
+    public List<Broker> brokers() {
+        return List.of(new Broker("a", "192.0.2.5:10911", "5.5.0", brokerState, List.of("lightQueues"), 9L, 15_000L));
+    }
+
+    @Override
+    public List<SystemSource.Finding> findings() {
+        return List.of(new SystemSource.Finding("a", "advice", "enablePropertyFilter", "false", "true", "reads more"));
+    }
+
+    @Override
+    public Webhook webhook() {
+        return new Webhook("https://example.com", 0, 3, 0, null);
+    }
+
+    @Override
+    public CompletionStage<List<Member>> members() {
+        return CompletableFuture.completedStage(List.of(new Member("192.0.2.9:25000", "leader", 0)));
+    }
+
+    @Override
+    public List<Group> groups() {
+        return groups;
+    }
+
+    /** All connected clients. */
+    @Override
+    public CompletionStage<List<ConnectedClients.Connection>> members(ClientId group, int most) {
+        return clients.behind(most);
+    }
+
+    @Override
+    public CompletionStage<TopicLevels> levels(String prefix, int most) {
+        TopicLevels levels = new TopicLevels(prefix, most);
+        filters.forEach(filter -> levels.add(filter, 1));
+        return CompletableFuture.completedStage(levels);
+    }
+
+    @Override
+    public CompletionStage<Long> backlog() {
+        return CompletableFuture.completedStage(3 * clients.count());
+    }
+}

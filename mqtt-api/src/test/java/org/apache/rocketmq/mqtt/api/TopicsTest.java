@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.access.Token;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.junit.jupiter.api.Test;
+
+/** The tree of topics, and the latest messages of a topic or a client. */
+final class TopicsTest extends TwoGateways {
+
+    private static Message message(String topic, String payload) {
+        return new Message(new TopicName(topic), Payload.ofUtf8(payload), Qos.AT_LEAST_ONCE, false, null);
+    }
+
+    private static List<String> values(JsonObject page, String name) {
+        return page.getAsJsonArray("items").asList().stream()
+                .map(item -> item.getAsJsonObject().get(name).getAsString())
+                .toList();
+    }
+
+    private void retain(String topic, String payload) throws Exception {
+        assertThat(one.send("POST", "/publish?retain=true&topic=" + topic, payload)
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void aLevelHasWhatIsPublishedSubscribedAndRetainedAtAllGateways() throws Exception {
+        retain("plant/mode", "auto");
+        two.topics.add(new TopicName("plant/pump/1"), null);
+        two.topics.update();
+        one.system.filters = List.of("plant/#", "plant/pump/+");
+        two.system.filters = List.of("plant/pump/1", "office");
+
+        assertThat(values(one.get("/topics", "TopicPage"), "topic")).containsExactly("office", "plant");
+        JsonObject plant = one.get("/topics?prefix=plant/", "TopicPage");
+        assertThat(values(plant, "topic")).containsExactly("plant/#", "plant/mode", "plant/pump");
+        assertThat(values(plant, "subscriptions")).containsExactly("1", "0", "2");
+        assertThat(values(plant, "hasChildren")).containsExactly("false", "false", "true");
+        assertThat(values(plant, "messagesPerSecond").get(2)).isNotEqualTo("0.0");
+        assertThat(plant.toString()).contains("\"payload\":\"auto\"", "\"isComplete\":true");
+        assertThat(values(one.get("/topics?prefix=plant/m", "TopicPage"), "topic"))
+                .containsExactly("plant/mode");
+        assertThat(one.get("/topics?prefix=plant/&limit=1", "TopicPage").toString())
+                .contains("plant/pump", "\"isComplete\":false");
+        assertThat(values(one.get("/topics?prefix=plant/%2B/", "TopicPage"), "topic"))
+                .isEmpty();
+    }
+
+    @Test
+    void manyRetainedMessagesOfOneLevelDoNotHideTheNext() throws Exception {
+        String large = "x".repeat(40_000);
+        for (int i = 0; i < 60; i++) {
+            one.retained
+                    .put(message("big/" + i, large), new RetainedStore.Origin.Backend(1))
+                    .toCompletableFuture()
+                    .join();
+        }
+        one.retained
+                .put(message("small", "é".repeat(2_000)), new RetainedStore.Origin.Backend(1))
+                .toCompletableFuture()
+                .join();
+
+        JsonObject root = one.get("/topics", "TopicPage");
+
+        assertThat(values(root, "topic")).containsExactly("big", "small");
+        assertThat(root.toString()).contains("\"isShortened\":true", "\"encoding\":\"plain\"", "\"isComplete\":true");
+    }
+
+    @Test
+    void theMessagesOfAClientComeFromItsQueuesAndFromTopicsThatNameIt() throws Exception {
+        two.clients.connect("pump", "pumps");
+        two.topics.add(new TopicName("cmd/pump"), null);
+        for (int i = 1; i <= 6; i++) {
+            one.search.add("m" + i, message(i % 2 == 0 ? "a/1" : "cmd/pump", "on"), i * 1_000L);
+        }
+        one.search.add("other", message("cmd/valve", "on"), 7_000);
+
+        JsonObject first = one.get("/clients/pump/messages?limit=4", "MessagePage");
+        JsonObject second = one.get(
+                "/clients/pump/messages?limit=4&after=" + first.get("next").getAsString(), "MessagePage");
+
+        assertThat(values(first, "id")).containsExactly("m6", "m5", "m4", "m3");
+        assertThat(values(second, "id")).containsExactly("m2", "m1");
+        assertThat(second.has("next")).isFalse();
+        assertThat(values(one.get("/messages?topic=cmd/valve", "MessagePage"), "id"))
+                .containsExactly("other");
+        assertThat(one.send("GET", "/messages?topic=a&after=soon", "").body())
+                .contains("after: soon (expected: a time");
+    }
+
+    @Test
+    void aViewerSeesNoContentAnywhere() throws Exception {
+        one.tokens.put(new Token("v", Role.VIEWER, Token.hashOf("viewer"), null));
+        one.search.add("m", message("plant", "secret"), 1);
+        one.send("POST", "/publish", """
+                {"topic": "plant", "payload": "secret", "retain": true, "correlationData": "secret",
+                 "userProperties": [{"name": "key", "value": "secret"}]}""");
+
+        for (String path : List.of("/topics", "/messages?topic=plant", "/retained")) {
+            assertThat(one.send("GET", path, "").body()).as(path).contains("secret");
+            assertThat(one.send("GET", path, "", "viewer").body())
+                    .as(path)
+                    .contains("plant")
+                    .doesNotContain("secret");
+        }
+    }
+}

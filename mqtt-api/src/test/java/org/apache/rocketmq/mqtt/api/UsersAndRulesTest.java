@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class UsersAndRulesTest extends TwoGateways {
+
+    @Test
+    void usersChangeOnAllGatewaysAndTheirPasswordsStaySecret() throws Exception {
+        assertThat(one.send("PUT", "/users/alice", "{\"password\":\"top-secret\"}")
+                        .body())
+                .contains("\"existed\":false");
+        two.access.hashes.put("bob", "hash");
+
+        assertThat(two.access.hashes).containsEntry("alice", "hash-10");
+        assertThat(one.get("/users?limit=1", "UserPage").toString())
+                .contains("{\"name\":\"alice\",\"missingOn\":[]}", "\"next\":\"alice\"");
+        assertThat(one.get("/users?after=alice", "UserPage").toString())
+                .contains("{\"name\":\"bob\",\"missingOn\":[\"one\"]}");
+        assertThat(one.get("/audit", "AuditPage").toString())
+                .contains("/users/alice")
+                .doesNotContain("top-secret");
+
+        assertThat(one.send("DELETE", "/users/bob", "").statusCode()).isEqualTo(200);
+        assertThat(two.access.hashes).containsOnlyKeys("alice");
+        assertThat(one.send("DELETE", "/users/bob", "").statusCode()).isEqualTo(404);
+        assertThat(one.send("PUT", "/users/carol", "{}").body()).contains("password: 0 characters");
+    }
+
+    @Test
+    void aDecisionNamesItsRuleAndUsesTheUserOfTheConnectedClient() throws Exception {
+        two.clients.connect("pump", "plant");
+        String question = "/rules/decision?client=pump&action=publish&topic=plant/1";
+
+        assertThat(one.get(question, "Decision").toString())
+                .contains("\"isAllowed\":true", "Allowed by line 1 of conf/acl.conf");
+        assertThat(one.get(question + "&user=guest", "Decision").toString())
+                .contains("Denied by line 4", "\"others\":[]");
+        assertThat(one.get(question + "/b/c/d/e/f", "Decision").toString()).contains("\"by\":\"limit\"");
+        assertThat(one.send("GET", question + "/%23", "").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void namesAGatewayThatDecidesOtherwise() throws Exception {
+        two.access.allowsAll = true;
+
+        assertThat(one.get("/rules/decision?client=pump&action=publish&topic=x", "Decision")
+                        .get("others")
+                        .toString())
+                .contains("\"gateway\":\"two\",\"isAllowed\":true");
+    }
+
+    @Test
+    void showsTheConfigurationOfAnyGateway() throws Exception {
+        assertThat(one.get("/rules?limit=1", "RulePage").toString()).contains("\"warnings\":1", "\"next\":\"1\"");
+        assertThat(one.get("/rules?after=1&gateway=two", "RulePage").toString())
+                .contains("* is no wildcard", "\"two\"");
+        assertThat(one.get("/listeners?gateway=two", "Setup").toString()).contains("CN=gateway", "8883");
+        assertThat(one.get("/settings", "SettingPage").toString()).contains("service.conf");
+        assertThat(one.send("GET", "/settings?gateway=three", "").statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void theAuditLogHasFiltersAndPagesOverAllGateways() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            (i % 2 == 0 ? one : two).send("PUT", "/bans/client/c" + i + "?reason=Noisy", "");
+            one.send("POST", "/publish?topic=a", "x");
+        }
+        List<String> actions = new ArrayList<>();
+        for (String after = ""; after != null; ) {
+            JsonObject page = one.get("/audit?kind=change&text=noisy&limit=2" + after, "AuditPage");
+            page.getAsJsonArray("items")
+                    .forEach(item ->
+                            actions.add(item.getAsJsonObject().get("action").getAsString()));
+            after = page.has("next") ? "&after=" + page.get("next").getAsString() : null;
+        }
+
+        assertThat(actions).hasSize(5).doesNotHaveDuplicates().allMatch(action -> action.contains("/bans/client/c"));
+        assertThat(one.get("/audit?kind=publish", "AuditPage").getAsJsonArray("items"))
+                .singleElement()
+                .asString()
+                .contains("\"count\":5");
+        assertThat(one.get("/audit?who=nobody", "AuditPage").getAsJsonArray("items"))
+                .isEmpty();
+    }
+}
