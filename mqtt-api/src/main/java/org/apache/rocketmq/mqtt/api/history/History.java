@@ -36,6 +36,15 @@ public record History(
                 new Denials(authorizer, clock));
     }
 
+    public History(
+            ClientHistory events,
+            SubscriptionHistory storedSessions,
+            SubscriptionHistory otherSessions,
+            PositionMoves moves,
+            Denials denials) {
+        this(events, storedSessions, otherSessions, moves, new SessionDeletions(System::currentTimeMillis), denials);
+    }
+
     public SubscriptionHistory changesOf(boolean isStored) {
         return isStored ? storedSessions : otherSessions;
     }
