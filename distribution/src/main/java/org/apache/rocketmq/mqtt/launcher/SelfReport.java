@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
+import org.slf4j.event.Level;
 
 /** Describes this gateway for the REST API, anew for each request. */
 record SelfReport(
@@ -42,7 +43,9 @@ record SelfReport(
                 dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish",
                 Stream.of(
                                 problems.stream().map(BrokerProblem::text),
-                                dataServer.findings().stream().map(Finding::text),
+                                dataServer.findings().stream()
+                                        .filter(finding -> finding.level() != Level.INFO)
+                                        .map(Finding::text),
                                 ofMetadata.stream())
                         .flatMap(texts -> texts)
                         .toList(),

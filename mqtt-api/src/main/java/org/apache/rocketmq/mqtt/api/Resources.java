@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.api.resource.GroupResource;
 import org.apache.rocketmq.mqtt.api.resource.Groups;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource;
 import org.apache.rocketmq.mqtt.api.resource.InflightReader;
+import org.apache.rocketmq.mqtt.api.resource.KnownPersons;
 import org.apache.rocketmq.mqtt.api.resource.MessageList;
 import org.apache.rocketmq.mqtt.api.resource.MessageResource;
 import org.apache.rocketmq.mqtt.api.resource.PositionResource;
@@ -139,7 +140,8 @@ final class Resources {
         routes.addAll(new AccessResource(access.tokens(), calls).routes());
         routes.addAll(new AuditResource(access.audit(), calls).routes());
         routes.addAll(new UserResource(source, calls).routes());
-        routes.addAll(new RuleResource(source, checks, operations, calls).routes());
+        routes.addAll(
+                new RuleResource(source, checks, new KnownPersons(operations, ports.history(), calls), calls).routes());
         routes.addAll(new SetupResource(source, calls).routes());
         routes.addAll(SessionResource.routes());
     }

@@ -46,6 +46,15 @@ final class UsersAndRulesTest extends TwoGateways {
     }
 
     @Test
+    void aClientThatHasLeftIsCheckedWithTheUserOfItsLastConnection() throws Exception {
+        two.reportConnections("pump", 1, "not_authorized");
+
+        assertThat(one.get("/rules/decision?client=pump&action=publish&topic=pumps/1", "Decision")
+                        .toString())
+                .contains("\"user\":\"pumps\"", "Allowed by line 1");
+    }
+
+    @Test
     void namesAGatewayThatDecidesOtherwise() throws Exception {
         two.access.allowsAll = true;
 

@@ -106,7 +106,7 @@ public final class TopicActivity {
 
     private static void update(Count count, long now, long millis) {
         long added = count.added.sumThenReset();
-        double weight = count.lastMillis == 0 ? 1 : Math.min(1, (double) millis / SMOOTHING_MILLIS);
+        double weight = Math.min(1, (double) millis / SMOOTHING_MILLIS);
         double before = count.perSecond;
         count.perSecond = before + (added * 1_000.0 / millis - before) * weight;
         if (added > 0 || count.lastMillis == 0) {

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -15,7 +14,6 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rule;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rules;
-import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -34,7 +32,7 @@ public final class RuleResource {
 
     private final AccessSource source;
     private final PublishChecks checks;
-    private final ClientOperations clients;
+    private final KnownPersons persons;
     private final GatewayCalls calls;
     private final Operation<Range, RulePage> list;
     private final Operation<Question, Decision> decide;
@@ -75,10 +73,10 @@ public final class RuleResource {
             List<Decision> others,
             List<Unreached> unreached) {}
 
-    public RuleResource(AccessSource source, PublishChecks checks, ClientOperations clients, GatewayCalls calls) {
+    public RuleResource(AccessSource source, PublishChecks checks, KnownPersons persons, GatewayCalls calls) {
         this.source = source;
         this.checks = checks;
-        this.clients = clients;
+        this.persons = persons;
         this.calls = calls;
         list = calls.define(
                 "rules.list", Range.class, RulePage.class, range -> CompletableFuture.completedStage(page(range)));
@@ -118,7 +116,7 @@ public final class RuleResource {
                         : null);
     }
 
-    /** The user and the address of a connected client need not be given. */
+    /** The user and the address of a client that is connected, or was lately, need not be given. */
     private CompletionStage<Verdict> verdict(Request request) {
         ClientId client = Request.parse("client", request.required("client"), ClientId::new, "a client id");
         String action = request.required("action");
@@ -136,24 +134,15 @@ public final class RuleResource {
         if (address != null && Network.addressOf(address) == null) {
             throw ApiException.invalidText("address", address, "an IP address");
         }
-        return clients.find.askLiving(new Ids(List.of(client.value()))).thenCompose(found -> {
-            Optional<Client.Connection> connection = found.answers().stream()
-                    .flatMap(part -> part.connections().stream())
-                    .map(Client.Connected::connection)
-                    .findFirst();
-            return verdict(new Question(
-                    client.value(),
-                    user != null
-                            ? user
-                            : connection.map(Client.Connection::user).orElse(""),
-                    address != null
-                            ? address
-                            : connection.map(Client.Connection::address).orElse(""),
-                    action,
-                    topic,
-                    qos.level(),
-                    retain));
-        });
+        return persons.find(client)
+                .thenCompose(known -> verdict(new Question(
+                        client.value(),
+                        user == null ? known.user() : user,
+                        address == null ? known.address() : address,
+                        action,
+                        topic,
+                        qos.level(),
+                        retain)));
     }
 
     /** The rules see a shared subscription without its group. */

@@ -28,11 +28,11 @@ final class TopicActivityTest {
     @Test
     void aFirstLevelHasTheRateOfAllItsTopicsEvenIfTheyAreTooMany() {
         fill();
-        pass(10);
+        pass(30);
 
         assertThat(Objects.requireNonNull(activity.levels("", 10).levels().get("fleet"))
                         .sum())
-                .isCloseTo(3_000, Offset.offset(0.01));
+                .isCloseTo(1_000, Offset.offset(0.01));
         assertThat(activity.lacksTopics("fleet/")).isTrue();
         assertThat(activity.lacksTopics("office/")).isFalse();
     }

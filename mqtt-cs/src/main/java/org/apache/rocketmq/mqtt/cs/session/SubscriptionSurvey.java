@@ -69,7 +69,7 @@ public record SubscriptionSurvey(NodeServices node) implements LocalSubscription
     @Override
     public CompletionStage<Long> backlog() {
         LongAdder messages = new LongAdder();
-        groups().forEach(group -> messages.add(group.backlog()));
+        groups().forEach(group -> messages.add(group.backlog() + group.unfinished()));
         return visit(session -> messages.add(session.delivery.backlog())).thenApply(done -> messages.sum());
     }
 

@@ -29,7 +29,7 @@ export function compact(value) {
 const CLOCKS = {
   day: { month: 'short', day: 'numeric' },
   minute: { hour: 'numeric', minute: '2-digit' },
-  second: { hour: 'numeric', minute: '2-digit', second: '2-digit' },
+  
   full: { dateStyle: 'medium', timeStyle: 'medium' },
 };
 

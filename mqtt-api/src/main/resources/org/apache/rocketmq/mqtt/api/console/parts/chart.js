@@ -12,6 +12,7 @@ import { compact, clock } from '../core/format.js';
 
 const FONT = '11px system-ui, sans-serif';
 const DAY_SECONDS = 86400;
+const TICK_SECONDS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 10800, 21600, 43200, DAY_SECONDS, 2 * DAY_SECONDS, 4 * DAY_SECONDS];
 
 class TimeChart extends HTMLElement {
   /** @type {Chart | undefined} */
@@ -57,7 +58,7 @@ class TimeChart extends HTMLElement {
 
   #options() {
     const axis = { stroke: this.#colour('muted'), font: FONT, ticks: { show: false }, gap: 4 };
-    const label = (seconds, step) => clock(seconds * 1000, step >= DAY_SECONDS ? 'day' : step >= 60 ? 'minute' : 'second');
+    const label = (seconds, step) => clock(seconds * 1000, step >= DAY_SECONDS ? 'day' : 'minute');
     return {
       width: this.clientWidth,
       height: this.clientHeight,
@@ -66,7 +67,7 @@ class TimeChart extends HTMLElement {
       cursor: { y: false, drag: { x: false }, sync: { key: 'page' } },
       scales: { y: { range: (_, least, most) => [0, Math.max(1, most * 1.15)] } },
       axes: [
-        { ...axis, size: 22, space: 76, grid: { show: false }, values: (_, all, index, space, step) => all.map((one) => label(one, step)) },
+        { ...axis, size: 22, space: 64, incrs: TICK_SECONDS, grid: { show: false }, values: (_, all, index, space, step) => all.map((one) => label(one, step)) },
         { ...axis, size: 42, space: 28, grid: { stroke: this.#colour('line'), width: 1 }, values: (_, all) => all.map(compact) },
       ],
       series: [

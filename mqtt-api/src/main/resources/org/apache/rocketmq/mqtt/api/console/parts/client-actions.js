@@ -15,13 +15,13 @@ export function clientActions({ id, state, persistent, connection }) {
   const hasSession = isConnected || persistent;
   const buttons = [
     offers('clientMessages') && html`<a class="button primary" href=${link('messages', { client: id })}>${t('client.messages')}</a>`,
+    hasSession && offers('publish') && html`<a class="button" href=${link('publish', { client: id })}>${t('client.send')}</a>`,
+    offers('startTrace') && html`<a class="button" href=${link('traces', { client: id })}>${t('client.trace')}</a>`,
     isConnected && offers('disconnectClient') && html`<button @click=${() => disconnect(id)}>${t('client.disconnect')}</button>`,
     offers('ban') && html`<button @click=${() => ban('client', id)}>${t('client.ban')}</button>`,
     connection && offers('ban') && html`<button @click=${() => ban('address', connection.address)}>${t('client.banAddress')}</button>`,
     persistent && offers('movePosition') && html`<button @click=${() => skip(id)}>${t('client.skip')}</button>`,
     hasSession && offers('forgetClient') && html`<button @click=${() => forget(id)}>${t('client.forget')}</button>`,
-    offers('startTrace') && html`<a class="button" href=${link('traces', { client: id })}>${t('client.trace')}</a>`,
-    hasSession && offers('publish') && html`<a class="button" href=${link('publish', { client: id })}>${t('client.send')}</a>`,
   ].filter(Boolean);
   if (buttons.length === 0) return nothing;
   return html`<div class="actions">${buttons}</div>`;

@@ -46,7 +46,9 @@ export function retainedMessage(message, deleted, topic) {
     return html`${title} ${payloadView(message)} ${offers('deleteRetained') ? html`<p class="actions">${deleteButton(topic)}</p>` : nothing}`;
   }
   if (message.problem.status !== 404) return problemBox(message.problem);
-  return html`${title} ${deleted && !deleted.problem ? deletedMessage(deleted) : html`<p class="muted">${t('retained.noneHere')}</p>`}`;
+  if (deleted && deleted.problem?.status !== 404) return html`${title} ${deleted.problem ? problemBox(deleted.problem) : deletedMessage(deleted)}`;
+  const search = deleted ? t('retained.noneDeleted') : html`<a href=${link('topics', { topic, deleted: true })}>${t('retained.findDeleted')}</a>`;
+  return html`${title} <p class="muted">${t('retained.noneHere')} ${search}</p>`;
 }
 
 /** @param {any} message */

@@ -8,7 +8,7 @@ import { t } from '../core/texts.js';
 import { payloadAs } from './payload.js';
 import { problemBox, unreachedNote } from './verdict.js';
 
-const SHOWN = 50;
+const SHOWN = 100;
 const MOST_OPEN = 20;
 
 /** @type {Set<string>} Prefixes; they stay open while the user looks at other views. */
@@ -22,18 +22,24 @@ export async function loadTree(selected, signal) {
     selected.split('/').forEach((_, i, levels) => open.add(`${levels.slice(0, i + 1).join('/')}/`));
   }
   [...open].slice(0, -MOST_OPEN).forEach((prefix) => open.delete(prefix));
-  const branches = await Promise.all(['', ...open].map(async (prefix) => [prefix, await loadBranch(prefix, signal)]));
+  const branches = await Promise.all(['', ...open].map(async (prefix) => [prefix, await loadBranch(prefix, selected, signal)]));
   return new Map(/** @type {[string, any][]} */ (branches));
 }
 
-/** @param {string} prefix @param {AbortSignal} [signal] */
-const loadBranch = (prefix, signal) => settled(call('topics', { prefix, limit: SHOWN }, { signal }));
+/** A long branch also shows the way to the selected topic. @param {string} prefix @param {string} selected @param {AbortSignal} [signal] */
+async function loadBranch(prefix, selected, signal) {
+  const ask = (start) => settled(call('topics', { prefix: start, limit: SHOWN }, { signal }));
+  const page = await ask(prefix);
+  const level = selected.startsWith(prefix) ? prefix + selected.slice(prefix.length).split('/')[0] : prefix;
+  if (page.isComplete !== false || level === prefix || page.items.some(({ topic }) => topic === level)) return page;
+  return { ...page, items: [...((await ask(level)).items ?? []), ...page.items.filter(({ topic }) => !topic.startsWith(level))] };
+}
 
 /** @param {Map<string, any>} branches @param {string} selected @param {() => void} redraw */
 export function topicTree(branches, selected, redraw) {
   const toggle = async (prefix) => {
     if (!open.delete(prefix)) {
-      branches.set(prefix, await loadBranch(prefix));
+      branches.set(prefix, await loadBranch(prefix, selected));
       open.add(prefix);
     }
     redraw();

@@ -34,7 +34,7 @@ export const topics = {
   `,
 };
 
-async function loadDetails({ topic, after, before }, signal) {
+async function loadDetails({ topic, after, before, deleted }, signal) {
   const ask = (operation, params) => (offers(operation) ? settled(call(operation, params, { signal })) : undefined);
   if (isFilter(topic)) return { retained: await ask('retained', { filter: topic, after }) };
   const [latest, subscribers, message] = await Promise.all([
@@ -42,7 +42,8 @@ async function loadDetails({ topic, after, before }, signal) {
     ask('subscribers', { topic, limit: 100 }),
     ask('retainedMessage', { topic }),
   ]);
-  const isDeleted = message?.problem?.status === 404;
+  // The search for a deleted message reads much, so it waits until the user asks for it.
+  const isDeleted = deleted && message?.problem?.status === 404;
   return { latest, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
 }
 
@@ -61,7 +62,7 @@ function topicForm({ topic = '' }) {
     go(link('topics', { topic: event.target.topic.value }));
   };
   return html`<form class="filters" @submit=${submit}>
-    <label>${t('topics.field')} <input name="topic" .value=${topic} placeholder="factory/+/state" autocomplete="off" /></label>
+    <label class="long">${t('topics.field')} <input name="topic" .value=${topic} placeholder="factory/+/state" autocomplete="off" /></label>
     <button class="primary">${t('clients.show')}</button>
   </form>`;
 }
