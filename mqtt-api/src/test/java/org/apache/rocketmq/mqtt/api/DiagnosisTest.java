@@ -130,6 +130,13 @@ final class DiagnosisTest {
     }
 
     @Test
+    void aMessageToOneClientNeedsASessionAndNoSubscription() throws Exception {
+        store("car", "a/#", Qos.AT_LEAST_ONCE, 3);
+
+        assertThat(verdict("a.command", "car")).isEqualTo("was_away");
+    }
+
+    @Test
     void oneOfSeveralMatchingSubscriptionsIsEnough() throws Exception {
         TopicFilter later = new TopicFilter("a/+");
         TopicFilter read = new TopicFilter("a/#");

@@ -69,6 +69,14 @@ record FakeArchive(QueueName queue) implements MessageArchive {
                 switch (id) {
                     case "a.1" -> Optional.of(new Found(MESSAGE, "b", 5, 1_000, Set.of(queue), true));
                     case "a.new" -> Optional.of(new Found(MESSAGE, "b", 5, NEW, Set.of(queue), true));
+                    case "a.command" ->
+                        Optional.of(new Found(
+                                new Message(new TopicName("a/p2p/car"), MESSAGE.payload(), MESSAGE.qos(), false, null),
+                                "b",
+                                5,
+                                NEW,
+                                Set.of(),
+                                true));
                     case "a.backend" -> Optional.of(new Found(MESSAGE, "b", 5, NEW, Set.of(), false));
                     default -> Optional.empty();
                 });

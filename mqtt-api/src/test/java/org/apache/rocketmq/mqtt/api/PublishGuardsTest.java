@@ -59,6 +59,15 @@ final class PublishGuardsTest extends TwoGateways {
     }
 
     @Test
+    void theAuditLogHasNoContent() throws Exception {
+        one.send("POST", "/publish?correlationData=secret&topic=plant/1&reason=test", "secret");
+
+        assertThat(one.get("/audit", "AuditPage").toString())
+                .contains("/publish?topic=plant/1\"")
+                .doesNotContain("secret");
+    }
+
+    @Test
     void onlyAnAdminCanNameAnyPublisher() throws Exception {
         assertThat(one.send("PUT", "/retained/message?topic=plant/1", RETAINED, "operator")
                         .body())

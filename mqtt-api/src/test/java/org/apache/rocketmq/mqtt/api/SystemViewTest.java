@@ -118,6 +118,15 @@ final class SystemViewTest extends TwoGateways {
     }
 
     @Test
+    void aGroupWhoseGatewayDoesNotReportItIsNotCalledEmpty() throws Exception {
+        directory.connect(GROUP, "two", true);
+
+        assertThat(one.get(GROUP_PATH, "GroupDetails").toString())
+                .contains("is not known: two")
+                .doesNotContain("groupEmpty");
+    }
+
+    @Test
     void aBusyGroupThatKeepsUpIsWell() throws Exception {
         directory.connect(GROUP, "two", true);
         two.system.groups = List.of(new Group(GROUP, 8, 250, 0, 20, 900, 900));

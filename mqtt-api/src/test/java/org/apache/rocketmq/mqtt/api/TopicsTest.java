@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -96,6 +98,37 @@ final class TopicsTest extends TwoGateways {
                 .containsExactly("other");
         assertThat(one.send("GET", "/messages?topic=a&after=soon", "").body())
                 .contains("after: soon (expected: a time");
+    }
+
+    @Test
+    void theMessagesFromAClientDoNotHideThoseForIt() throws Exception {
+        TopicName topic = new TopicName("readings/pump");
+        two.topics.add(topic, new ClientId("pump"));
+        one.search.add("other", message(topic.value(), "1"), 1);
+        one.search.add("own", new Message(topic, Payload.EMPTY, Qos.AT_MOST_ONCE, false, new ClientId("pump")), 2);
+
+        assertThat(values(one.get("/clients/pump/messages?direction=from", "MessagePage"), "id"))
+                .containsExactly("own");
+        assertThat(values(one.get("/clients/pump/messages", "MessagePage"), "id"))
+                .isEmpty();
+    }
+
+    @Test
+    void theMessagesOfAClientAreIncompleteIfItsTopicsMayHaveLackedRoom() throws Exception {
+        assertThat(one.get("/clients/pump/messages", "MessagePage").toString()).contains("\"isComplete\":true");
+        for (int i = 0; i <= 10_000; i++) {
+            two.topics.add(new TopicName("cmd/" + i), null);
+        }
+
+        assertThat(one.get("/clients/pump/messages", "MessagePage").toString()).contains("\"isComplete\":false");
+    }
+
+    @Test
+    void longFiltersDoNotHideAGateway() throws Exception {
+        two.system.filters =
+                IntStream.range(0, 1_000).mapToObj(i -> i + "é".repeat(2_000)).toList();
+
+        assertThat(one.get("/topics", "TopicPage").toString()).contains("\"isComplete\":false", "\"unreached\":[]");
     }
 
     @Test

@@ -42,6 +42,9 @@ final class UsersAndRulesTest extends TwoGateways {
         assertThat(one.get(question + "&user=guest", "Decision").toString())
                 .contains("Denied by line 4", "\"others\":[]");
         assertThat(one.get(question + "/b/c/d/e/f", "Decision").toString()).contains("\"by\":\"limit\"");
+        assertThat(one.get("/rules/decision?client=pump&action=publish&topic=%24reply/1", "Decision")
+                        .toString())
+                .contains("\"isAllowed\":true", "reserved");
         assertThat(one.send("GET", question + "/%23", "").statusCode()).isEqualTo(400);
     }
 

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -67,7 +68,8 @@ public final class ChartRecorder {
             return null;
         }
         recordedStep = step;
-        return read.askLiving(new NoDetails())
+        return CompletableFuture.completedStage(new NoDetails())
+                .thenComposeAsync(read::askLiving, threads)
                 .thenAcceptAsync(answers -> record(step, answers), threads)
                 .exceptionally(fault -> {
                     if (failures.isDue()) {

@@ -88,9 +88,9 @@ final class Commands {
                             "clients messages",
                             List.of("ID"),
                             "/clients/{id}/messages",
-                            List.of("after", "limit"),
+                            List.of("direction", "after", "limit"),
                             MESSAGE_COLUMNS,
-                            "the latest messages for a client and from it (--after: those before a time)")
+                            "the latest messages for a client, or those of it (--direction from)")
                     .with(Addition.ONE_PAGE),
             Command.list(
                     "clients events",

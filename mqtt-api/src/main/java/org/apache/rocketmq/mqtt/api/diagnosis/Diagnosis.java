@@ -56,7 +56,9 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
             Causes causes = new Causes(past, null);
             Explanation found = causes.withUnknownId(past.withoutSession(client));
             return Causes.withRefusal(
-                    isDirect(client, message) ? causes.withLostSession(found) : causes.ofSubscriber(found),
+                    isDirect(client, message) || isAddressed(client, message)
+                            ? causes.withLostSession(found)
+                            : causes.ofSubscriber(found),
                     remembered,
                     CLIENT);
         });
@@ -66,12 +68,28 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
         return message.queues().contains(queues.peerQueueOf(client));
     }
 
+    private static boolean isAddressed(ClientId client, Found message) {
+        return client.equals(message.message().topic().addressee());
+    }
+
+    /** A message to one client is in its queue if it had a session then, and needs no subscription. */
+    private boolean foundNoSession(KnownClient client, Found message) {
+        return isAddressed(client.id(), message)
+                && message.isFromGateway()
+                && client.progress().subscriptions().stream()
+                        .noneMatch(each -> message.queues().contains(queues.queueOf(new TopicFilter(each.filter()))));
+    }
+
     private CompletionStage<Explanation> explain(KnownClient client, PastDelivery past, GroupDiagnosis groups) {
         Found message = past.message();
         Causes causes = new Causes(past, client.progress().connectedAt());
         if (isDirect(client.id(), message)) {
             return explain(Match.direct(client, message, queues.peerQueueOf(client.id())), past)
                     .thenApply(causes::withLostSession);
+        }
+        if (foundNoSession(client, message)) {
+            return answer(
+                    causes.withLostSession(Explanation.of(client.id(), Verdict.WAS_AWAY, PastDelivery.NO_SESSION)));
         }
         return client.progress().subscriptions().stream()
                 .filter(each -> matches(new TopicFilter(each.filter()), message.message()))

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 record PastDelivery(Found message, Evidence evidence) {
 
+    static final String NO_SESSION = "The client had no session when the message was stored.";
+
     /** The position of the client in a light queue is behind the message. */
     Explanation explain(Match match) {
         Explanation omission = omission(match);
@@ -131,7 +133,7 @@ record PastDelivery(Found message, Evidence evidence) {
                             + " message if it had subscribed before.");
         }
         return match.isDirect()
-                ? match.is(Verdict.WAS_AWAY, "The client had no session when the message was stored.")
+                ? match.is(Verdict.WAS_AWAY, NO_SESSION)
                 : match.is(
                         Verdict.SUBSCRIBED_LATER,
                         "The client subscribed at " + start.at() + ", after the message was stored.");

@@ -36,6 +36,8 @@ public final class TopicActivity {
     private final LongAdder total = new LongAdder();
     private final LongSupplier clock;
     private volatile long updatedMillis;
+    /** When a topic was last left out or forgotten for lack of room; 0 if never. */
+    private volatile long fullMillis;
 
     private static final class Count {
         private final LongAdder added = new LongAdder();
@@ -99,6 +101,7 @@ public final class TopicActivity {
         }
         forget(topics, now - KEPT_MILLIS, Integer.MAX_VALUE);
         if (topics.size() >= MAX_TOPICS) {
+            fullMillis = now;
             forget(topics, now - SMOOTHING_MILLIS, MAX_TOPICS / 10);
         }
         forget(branches, now - 10 * SMOOTHING_MILLIS, Integer.MAX_VALUE);
@@ -142,11 +145,20 @@ public final class TopicActivity {
         return branches.keySet().stream().anyMatch(prefix::startsWith);
     }
 
-    /** Topics that have the id of a client as a level, or to which it published last. The latest first. */
-    public List<String> topicsOf(ClientId client, int most) {
+    /** Whether all topics of the last day had room. */
+    public boolean isComplete() {
+        return branches.isEmpty() && (fullMillis == 0 || updatedMillis - fullMillis > KEPT_MILLIS);
+    }
+
+    /** The latest first.
+     *
+     * @param isPublisher true: topics to which the client published last; false: others that have its id as a level
+     */
+    public List<String> topicsOf(ClientId client, boolean isPublisher, int most) {
         String level = "/" + client.value() + "/";
         return topics.entrySet().stream()
-                .filter(each -> client.equals(each.getValue().publisher) || ("/" + each.getKey() + "/").contains(level))
+                .filter(each -> client.equals(each.getValue().publisher) == isPublisher)
+                .filter(each -> isPublisher || ("/" + each.getKey() + "/").contains(level))
                 .map(each -> Map.entry(each.getKey(), quietMillis(each.getValue())))
                 .sorted(Map.Entry.comparingByValue())
                 .limit(most)

@@ -7,12 +7,14 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.AuditEntry.Kind;
 import org.apache.rocketmq.mqtt.api.access.AuditLog;
 import org.apache.rocketmq.mqtt.api.access.Caller;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher {
 
-    private static final Pattern REASON = Pattern.compile("[?&]reason=[^&]*$|(?<=[?&])reason=[^&]*&");
+    private static final Set<String> NOT_DESCRIBED = Set.of("reason", "correlationData");
 
     private static final int MAX_AUDITED_BYTES = 4 * AuditLog.MAX_TEXT;
 
@@ -66,9 +68,15 @@ public final class Dispatcher {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Call(String method, String uri, HttpHeaders headers, byte[] body, Caller caller, String address) {
 
-        /** The reason has its own place in the audit log. */
+        /** The reason has its own place in the audit log, and the content of a message has none. */
         String described() {
-            return method + " " + REASON.matcher(uri).replaceAll("");
+            String[] parts = uri.split("\\?", 2);
+            String query = parts.length < 2
+                    ? ""
+                    : Stream.of(parts[1].split("&", -1))
+                            .filter(each -> !NOT_DESCRIBED.contains(each.split("=", 2)[0]))
+                            .collect(Collectors.joining("&"));
+            return method + " " + parts[0] + (query.isEmpty() ? "" : "?" + query);
         }
 
         /** @throws ApiException if headers with this name have different values */

@@ -48,7 +48,7 @@ public final class AuditResource {
         }
 
         private boolean matches(AuditEntry entry) {
-            return (kind == null || entry.kind() == null || kind == entry.kind())
+            return (kind == null || kind == kindOf(entry))
                     && (who == null || who.equals(entry.who()))
                     && (text == null
                             || (entry.action() + " " + Objects.requireNonNullElse(entry.reason(), ""))
@@ -57,7 +57,16 @@ public final class AuditResource {
         }
     }
 
-    record Entries(List<AuditEntry> entries) {}
+    record Entries(List<AuditEntry> entries) {
+
+        /** An earlier release reports its latest entries, whatever it is asked. */
+        Stream<Unreached> lack(Question question) {
+            boolean selects = !question.equals(new Question(question.most, null, null, null, null));
+            return selects && entries.size() >= question.most && entries.get(0).kind() == null
+                    ? Stream.of(new Unreached(entries.get(0).gateway(), "its release reports only the latest entries"))
+                    : Stream.empty();
+        }
+    }
 
     record AuditPage(List<AuditEntry> items, @Nullable String next, List<Unreached> unreached) {}
 
@@ -84,11 +93,25 @@ public final class AuditResource {
                 request.query("after"));
         return find.askAll(question).thenApply(answers -> {
             List<AuditEntry> found = question.select(answers.answers().stream().flatMap(part -> part.entries.stream()));
+            List<Unreached> unreached = Stream.concat(
+                            answers.unreached().stream(),
+                            answers.answers().stream().flatMap(part -> part.lack(question)))
+                    .toList();
             return found.size() > limit
                     ? new AuditPage(
-                            found.subList(0, limit), found.get(limit - 1).position(), answers.unreached())
-                    : new AuditPage(found, null, answers.unreached());
+                            found.subList(0, limit), found.get(limit - 1).position(), unreached)
+                    : new AuditPage(found, null, unreached);
         });
+    }
+
+    private static AuditEntry.Kind kindOf(AuditEntry entry) {
+        if (entry.kind() != null) {
+            return entry.kind();
+        }
+        if (entry.role() == null || entry.action().startsWith("GET ")) {
+            return AuditEntry.Kind.ACCESS;
+        }
+        return entry.action().startsWith("POST /api/v1/publish") ? AuditEntry.Kind.PUBLISH : AuditEntry.Kind.CHANGE;
     }
 
     private static AuditEntry.@Nullable Kind kind(@Nullable String text) {

@@ -100,17 +100,18 @@ public record ClientResource(
 
     /** What waits for a group waits for its members. */
     private CompletionStage<ClientDetails> withGroups(ClientDetails details) {
-        return groups.withMembers(groupsOf(details.subscriptions))
+        List<String> ids = groupsOf(details.subscriptions);
+        return groups.withMembers(ids)
                 .thenApply(running -> new ClientDetails(
                         details.client,
                         details.subscriptions.stream()
-                                .map(each -> withGroup(each, running))
+                                .map(each -> withGroup(each, running.byId()))
                                 .toList(),
                         details.behind
-                                + running.values().stream()
+                                + running.byId().values().stream()
                                         .mapToLong(GroupView::waiting)
                                         .sum(),
-                        details.isComplete,
+                        details.isComplete && !running.mayLack(ids),
                         null,
                         details.unreached));
     }

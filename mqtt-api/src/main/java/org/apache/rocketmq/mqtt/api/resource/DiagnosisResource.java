@@ -53,7 +53,11 @@ public record DiagnosisResource(ClientResource clients, HistoryResource history,
                         .thenCombine(
                                 groups.withMembers(ClientResource.groupsOf(details.subscriptions())),
                                 (inflight, running) -> new ClientFindings(
-                                        details, events, inflight, List.copyOf(running.values()), language)));
+                                        details,
+                                        events,
+                                        inflight,
+                                        List.copyOf(running.byId().values()),
+                                        language)));
     }
 
     private CompletionStage<List<InflightMessage>> inflight(Found found, ClientDetails details) {

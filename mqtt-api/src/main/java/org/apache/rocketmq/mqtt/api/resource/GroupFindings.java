@@ -12,6 +12,10 @@ final class GroupFindings {
     private GroupFindings() {}
 
     static Finding of(GroupView group, Language texts) {
+        if (group.gateway() != null && group.members() == 0) {
+            String text = texts.text("diagnosis.group.unreached", Map.of("gateway", group.gateway()));
+            return new Finding(Finding.UNKNOWN, "incomplete", text, null, group.id());
+        }
         if (group.behind() == null) {
             return new Finding(Finding.UNKNOWN, "incomplete", texts.text("diagnosis.incomplete"), null, group.id());
         }

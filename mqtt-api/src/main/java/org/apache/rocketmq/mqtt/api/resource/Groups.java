@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
 import org.apache.rocketmq.mqtt.api.cluster.Operation;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Answers;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.resource.Client.Connected;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Connections;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
@@ -120,26 +121,32 @@ public final class Groups {
                                 .toList())));
     }
 
-    /**
-     * The groups that have connected members, by their ids.
-     *
-     * @param ids null: all
-     */
-    CompletionStage<Map<String, GroupView>> withMembers(@Nullable List<String> ids) {
+    /** The groups that have connected members, by their ids. Those of gateways that do not answer are missing. */
+    record Running(Map<String, GroupView> byId, List<Unreached> unreached) {
+
+        boolean mayLack(List<String> ids) {
+            return !unreached.isEmpty() && !byId.keySet().containsAll(ids);
+        }
+    }
+
+    /** @param ids null: all */
+    CompletionStage<Running> withMembers(@Nullable List<String> ids) {
         if (ids != null && ids.isEmpty()) {
-            return CompletableFuture.completedStage(Map.of());
+            return CompletableFuture.completedStage(new Running(Map.of(), List.of()));
         }
         return read.askLiving(new Wanted(ids))
-                .thenApply(answers -> answers.answers().stream()
-                        .flatMap(part -> part.items.stream())
-                        .collect(Collectors.toMap(GroupView::id, group -> group, (one, whileItMoves) -> one)));
+                .thenApply(answers -> new Running(
+                        answers.answers().stream()
+                                .flatMap(part -> part.items.stream())
+                                .collect(Collectors.toMap(GroupView::id, group -> group, (one, whileItMoves) -> one)),
+                        answers.unreached()));
     }
 
     /** In the order of the ids. Leaves out groups that do not exist. */
     CompletionStage<List<GroupView>> describe(List<String> ids) {
         return withMembers(ids).thenCompose(running -> {
             List<CompletableFuture<Optional<GroupView>>> all = ids.stream()
-                    .map(id -> describe(id, running.get(id)).toCompletableFuture())
+                    .map(id -> describe(id, running.byId.get(id)).toCompletableFuture())
                     .toList();
             return Stages.all(all)
                     .thenApply(done ->

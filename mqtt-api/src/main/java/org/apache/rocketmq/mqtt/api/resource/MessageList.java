@@ -9,9 +9,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.diagnosis.Group;
@@ -20,9 +22,11 @@ import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.MessageResource.StoredMessage;
+import org.apache.rocketmq.mqtt.api.resource.TopicResource.Names;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch.Page;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -43,7 +47,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
      *
      * @param next start of the period; null if there are no older messages
      * @param silentBrokers whose messages are missing
-     * @param isComplete false if the client has more subscriptions or topics than were searched
+     * @param isComplete false if some subscriptions or topics of the client were not searched
      */
     record MessagePage(
             List<StoredMessage> items, @Nullable Instant next, List<String> silentBrokers, boolean isComplete) {}
@@ -74,26 +78,57 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
         return search.ofTopic(topic, range.beforeMillis, range.most).thenApply(page -> view(page, range, true));
     }
 
-    /** What its subscriptions match, what was sent to it, and the messages of topics that it uses or is named in. */
     private CompletionStage<MessagePage> ofClient(Request request) {
         ClientId client = ClientResource.id(request);
-        Range range = range(request);
+        String direction = Objects.requireNonNullElse(request.query("direction"), "to");
+        return switch (direction) {
+            case "to" -> to(client, range(request));
+            case "from" -> from(client, range(request));
+            default -> throw ApiException.invalidText("direction", direction, "to or from");
+        };
+    }
+
+    /** Also searches the topics that name the client: it may have subscribed to the wrong one. */
+    private CompletionStage<MessagePage> to(ClientId client, Range range) {
+        CompletionStage<Names> naming = topics.of(client, false, MAX_SEARCHES);
         return filters(client)
-                .thenCombine(topics.of(client, MAX_SEARCHES + 1), (filters, named) -> {
-                    List<Supplier<CompletionStage<Page>>> searches = new ArrayList<>();
-                    Stream.concat(
-                                    Stream.of(queues.peerQueueOf(client)),
-                                    filters.stream().limit(MAX_SEARCHES).map(queues::queueOf))
-                            .forEach(
-                                    queue -> searches.add(() -> search.inQueue(queue, range.beforeMillis, range.most)));
-                    named.stream()
-                            .limit(MAX_SEARCHES)
-                            .forEach(
-                                    topic -> searches.add(() -> search.ofTopic(topic, range.beforeMillis, range.most)));
-                    boolean isComplete = filters.size() <= MAX_SEARCHES && named.size() <= MAX_SEARCHES;
-                    return all(searches, range.most).thenApply(page -> view(page, range, isComplete));
-                })
-                .thenCompose(page -> page);
+                .thenCompose(filters -> naming.thenCompose(named -> inQueues(client, filters, range)
+                        .thenCompose(queued -> inTopics(named, range, entry -> true)
+                                .thenApply(others -> {
+                                    Page both = merged(queued, others, range.most);
+                                    // The search of a busy parent topic covers only seconds, which must not hide what
+                                    // is found.
+                                    return both.entries().isEmpty()
+                                                    && !queued.entries().isEmpty()
+                                            ? view(queued, range, false)
+                                            : view(both, range, filters.size() <= MAX_SEARCHES && named.isComplete());
+                                }))));
+    }
+
+    private CompletionStage<MessagePage> from(ClientId client, Range range) {
+        Predicate<Entry> isOwn = entry -> client.equals(entry.message().publisher());
+        return topics.of(client, true, MAX_SEARCHES)
+                .thenCompose(
+                        used -> inTopics(used, range, isOwn).thenApply(page -> view(page, range, used.isComplete())));
+    }
+
+    private CompletionStage<Page> inQueues(ClientId client, List<TopicFilter> filters, Range range) {
+        List<QueueName> names = Stream.concat(
+                        Stream.of(queues.peerQueueOf(client)),
+                        filters.stream().limit(MAX_SEARCHES).map(queues::queueOf))
+                .toList();
+        return all(names, queue -> search.inQueue(queue, range.beforeMillis, range.most), range.most);
+    }
+
+    private CompletionStage<Page> inTopics(Names names, Range range, Predicate<Entry> isWanted) {
+        return all(
+                names.topics(),
+                topic -> search.ofTopic(new TopicName(topic), range.beforeMillis, range.most)
+                        .thenApply(page -> new Page(
+                                page.entries().stream().filter(isWanted).toList(),
+                                page.fromMillis(),
+                                page.silentBrokers())),
+                range.most);
     }
 
     /** The session of a group also has subscriptions that only mark its state. */
@@ -105,15 +140,16 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
     }
 
     /** Two at a time, each merged at once, because a page may hold megabytes of payloads. */
-    private static CompletionStage<Page> all(List<Supplier<CompletionStage<Page>>> searches, int most) {
+    private static <T> CompletionStage<Page> all(List<T> places, Function<T, CompletionStage<Page>> search, int most) {
         Page none = new Page(List.of(), 0, List.of());
         List<CompletionStage<Page>> lanes =
                 new ArrayList<>(Collections.nCopies(2, CompletableFuture.completedStage(none)));
-        for (int i = 0; i < searches.size(); i++) {
-            Supplier<CompletionStage<Page>> next = searches.get(i);
+        for (int i = 0; i < places.size(); i++) {
+            T next = places.get(i);
             lanes.set(
                     i % 2,
-                    lanes.get(i % 2).thenCompose(found -> next.get().thenApply(page -> merged(found, page, most))));
+                    lanes.get(i % 2)
+                            .thenCompose(found -> search.apply(next).thenApply(page -> merged(found, page, most))));
         }
         return lanes.get(0).thenCombine(lanes.get(1), (one, other) -> merged(one, other, most));
     }

@@ -105,7 +105,7 @@ public record MessageResource(
                 .behind
                 .askLiving(new Most(limit))
                 .thenCombine(groups.withMembers(null), (answers, running) -> {
-                    Stream<TopClient> shared = running.values().stream()
+                    Stream<TopClient> shared = running.byId().values().stream()
                             .filter(GroupFindings::isBehind)
                             .map(group ->
                                     new TopClient(group.id(), group.waiting(), String.valueOf(group.gateway()), true));

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** The connections that were refused. Each gateway remembers its own. */
 public final class RefusalResource {
 
+    private static final int MAX_LENGTH = 100_000;
+
     private final Operation<Question, Part> find;
 
     /**
@@ -54,8 +56,8 @@ public final class RefusalResource {
                 "history.refusals",
                 Question.class,
                 Part.class,
-                question -> CompletableFuture.completedStage(
-                        new Part(mostFrequent(refusals.all(self).stream().filter(question.test()), question.most))));
+                question -> CompletableFuture.completedStage(new Part(
+                        fitting(mostFrequent(refusals.all(self).stream().filter(question.test()), question.most)))));
     }
 
     public List<Route> routes() {
@@ -89,6 +91,15 @@ public final class RefusalResource {
                             new Kind(each.client(), each.address(), each.reason()), each, RefusalResource::sum));
             return new RefusalPage(mostFrequent(sums.values().stream(), question.most), answers.unreached());
         });
+    }
+
+    /** The first ones, as many as fit into a message between gateways. */
+    private static List<Refusal> fitting(List<Refusal> all) {
+        int count = 0;
+        for (int length = 0; count < all.size() && length < MAX_LENGTH; count++) {
+            length += (all.get(count).client() + all.get(count).detail()).length();
+        }
+        return all.subList(0, count);
     }
 
     private static Refusal sum(Refusal one, Refusal other) {

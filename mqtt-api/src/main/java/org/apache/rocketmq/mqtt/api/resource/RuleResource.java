@@ -180,6 +180,9 @@ public final class RuleResource {
         if (!isSubscription && SystemTopics.showsClients(topic)) {
             return new Decision(self, false, "reserved", "Denied: only gateways publish to this topic.", null);
         }
+        if (!isSubscription && !question.retain && new TopicName(topic).isReply()) {
+            return new Decision(self, true, "reserved", "Allowed: every client may answer a request.", null);
+        }
         Person person = new Person(new ClientId(question.client), question.user, question.address);
         Qos qos = Qos.of(question.qos);
         boolean isAllowed = isAllowed(person, isSubscription, topic, qos, question.retain);

@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels.Level;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +40,10 @@ public final class TopicResource {
     /** The rates and the subscriptions of a gateway, by level. */
     record Part(Map<String, Level> rates, Map<String, Level> subscriptions, boolean isComplete) {}
 
-    record ClientQuestion(String client, int most) {}
+    record ClientQuestion(String client, boolean isPublisher, int most) {}
 
-    record Names(List<String> topics) {}
+    /** @param isComplete false if there may be more */
+    record Names(List<String> topics, boolean isComplete) {}
 
     /**
      * A level of the tree. Its figures include the levels below it.
@@ -86,23 +86,29 @@ public final class TopicResource {
                 "topics.ofClient",
                 ClientQuestion.class,
                 Names.class,
-                question -> CompletableFuture.completedStage(
-                        new Names(activity.topicsOf(new ClientId(question.client), question.most))));
+                question -> CompletableFuture.completedStage(new Names(
+                        activity.topicsOf(new ClientId(question.client), question.isPublisher, question.most),
+                        activity.isComplete())));
     }
 
     public List<Route> routes() {
         return List.of(Route.get("/topics", Role.VIEWER, this::list));
     }
 
-    /** Recent topics that name a client, or to which it published last. */
-    CompletionStage<List<TopicName>> of(ClientId client, int most) {
-        return ofClient.askLiving(new ClientQuestion(client.value(), most))
-                .thenApply(answers -> answers.answers().stream()
-                        .flatMap(part -> part.topics.stream())
-                        .distinct()
-                        .limit(most)
-                        .map(TopicName::new)
-                        .toList());
+    /** See {@link TopicActivity#topicsOf}. */
+    CompletionStage<Names> of(ClientId client, boolean isPublisher, int most) {
+        return ofClient.askLiving(new ClientQuestion(client.value(), isPublisher, most + 1))
+                .thenApply(answers -> {
+                    List<String> all = answers.answers().stream()
+                            .flatMap(part -> part.topics.stream())
+                            .distinct()
+                            .toList();
+                    return new Names(
+                            all.subList(0, Math.min(most, all.size())),
+                            all.size() <= most
+                                    && answers.unreached().isEmpty()
+                                    && answers.answers().stream().allMatch(Names::isComplete));
+                });
     }
 
     private CompletionStage<TopicPage> list(Request request) {

@@ -46,6 +46,7 @@ final class TopicActivityTest {
         activity.add(new TopicName("commands/pump-2"), null);
         activity.add(new TopicName("readings"), new ClientId("pump"));
 
-        assertThat(activity.topicsOf(new ClientId("pump"), 10)).containsExactlyInAnyOrder("commands/pump", "readings");
+        assertThat(activity.topicsOf(new ClientId("pump"), false, 10)).containsExactly("commands/pump");
+        assertThat(activity.topicsOf(new ClientId("pump"), true, 10)).containsExactly("readings");
     }
 }

@@ -10,10 +10,14 @@ import java.util.TreeMap;
  */
 public final class TopicLevels {
 
+    /** Of all names, so that they fit into a message between gateways. */
+    private static final int MAX_LENGTH = 64_000;
+
     private final String prefix;
     private final int levelAt;
     private final int most;
     private final TreeMap<String, Level> levels = new TreeMap<>();
+    private int length;
     private boolean isComplete = true;
 
     /** @param hasChildren whether a topic has further levels */
@@ -39,9 +43,10 @@ public final class TopicLevels {
     }
 
     private synchronized void put(String name, Level level) {
+        length += levels.containsKey(name) ? 0 : name.length();
         levels.merge(name, level, Level::plus);
-        if (levels.size() > most) {
-            levels.pollLastEntry();
+        while (levels.size() > most || length > MAX_LENGTH) {
+            length -= levels.pollLastEntry().getKey().length();
             isComplete = false;
         }
     }

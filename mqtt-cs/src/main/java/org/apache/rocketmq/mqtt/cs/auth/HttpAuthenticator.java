@@ -97,7 +97,7 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
         if (!permits.tryAcquire()) {
             full.increment();
             return CompletableFuture.failedStage(
-                    new GatewayException(Category.RETRY, "too many requests to " + settings.url() + " are pending"));
+                    new GatewayException(Category.RETRY, "too many requests to httpAuthUrl are pending"));
         }
         long beganAt = System.nanoTime();
         return PortCall.invoke(() -> client.send(request(credentials)))

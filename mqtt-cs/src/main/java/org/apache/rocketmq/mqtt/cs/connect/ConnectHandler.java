@@ -204,7 +204,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                     }
                 },
                 verdict -> authenticated(verdict, authentication, connect, id),
-                this::unavailable);
+                fault -> failed(Result.UNAVAILABLE, "the authentication failed", fault));
     }
 
     private boolean isTooLarge(int answerSize) {
@@ -312,7 +312,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
                 },
                 fault -> {
                     node.connectionLimiter().forgive(person.client());
-                    unavailable(fault);
+                    failed(Result.UNAVAILABLE, "the session could not be opened", fault);
                 });
     }
 
@@ -330,8 +330,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         handler.start(session, answer);
     }
 
-    private void unavailable(Throwable fault) {
-        end(Result.UNAVAILABLE, fault.toString());
+    /** The text of a fault may contain secrets, so viewers and events get only the summary. */
+    private void failed(Result result, String summary, Throwable fault) {
+        end(result, fault.toString(), summary, result.code == null ? null : new ConnAck(result.code));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
@@ -353,8 +354,12 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** @param answer null to close the connection without an answer */
-    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void end(Result result, String detail, @Nullable OutgoingPacket answer) {
+        end(result, detail, detail, answer);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+    private void end(Result result, String detail, String summary, @Nullable OutgoingPacket answer) {
         if (!finish(result)) {
             return;
         }
@@ -362,7 +367,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         RefusedConnects.trace(node.ports().tracer(), clientId, address(), result, detail);
         RefusalReason reason = RefusedConnects.reasonOf(result, !clientId.isEmpty());
         if (reason != null) {
-            report(reason, detail);
+            report(reason, summary);
         }
         if (answer == null) {
             channel.close();
@@ -415,6 +420,6 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
         LOG.error("client={} remote={} CONNECT failed", clientId, address(), fault);
-        end(Result.INTERNAL_ERROR, fault.toString());
+        failed(Result.INTERNAL_ERROR, "see the log of the gateway", fault);
     }
 }

@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -62,6 +63,10 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         this.wanted = wanted;
         this.removal =
                 isStored() ? null : new GroupRemoval(context, this::mustLeaveGroup, this::removed, this::refused);
+    }
+
+    public ClientId client() {
+        return context.receiver.id();
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.Future;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,12 @@ public final class LocalGroup implements SharedGroup {
     /** Empty if another gateway holds the group. Safe for any thread. */
     Optional<GroupStatus> status() {
         return connection instanceof GroupHolder held ? Optional.of(held.status()) : Optional.empty();
+    }
+
+    CompletionStage<List<GroupMember>> members() {
+        CompletableFuture<List<GroupMember>> all = new CompletableFuture<>();
+        run(() -> all.complete(List.copyOf(members.keySet())));
+        return all;
     }
 
     private void run(Runnable task) {

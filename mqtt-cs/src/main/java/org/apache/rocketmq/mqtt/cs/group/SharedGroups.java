@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 
 /** The groups with members on this gateway, and those that it reads for members on other gateways. Safe for any thread. */
 public final class SharedGroups {
@@ -89,6 +90,12 @@ public final class SharedGroups {
                 .flatMap(entry -> entry.group.status().stream())
                 .sorted(Comparator.comparing(status -> status.name().toString()))
                 .toList();
+    }
+
+    /** The members of a group that are connected to this gateway. */
+    public CompletionStage<List<GroupMember>> members(GroupName name) {
+        Entry entry = groups.get(name);
+        return entry == null ? CompletableFuture.completedStage(List.of()) : entry.group.members();
     }
 
     private CompletionStage<GroupAnswer> answer(String node, GroupCall call) {

@@ -62,6 +62,7 @@ public final class MqttServer implements AutoCloseable {
     private final Ports ports;
     private final @Nullable ClientLoops sharedLoops;
     private final NodeServices node;
+    private final LocalSubscriptions subscriptions;
     private volatile boolean draining;
     private final ChannelGroup connections = new DefaultChannelGroup("mqtt", GlobalEventExecutor.INSTANCE);
     private final IdentityHashMap<EventExecutor, EventLoopServices> loops = new IdentityHashMap<>();
@@ -84,6 +85,7 @@ public final class MqttServer implements AutoCloseable {
         this.settings = settings;
         this.ports = ports;
         this.node = NodeServices.of(settings, ports);
+        this.subscriptions = new SubscriptionSurvey(node);
     }
 
     /**
@@ -177,7 +179,7 @@ public final class MqttServer implements AutoCloseable {
 
     /** Their subscriptions, for operators. */
     public LocalSubscriptions subscriptions() {
-        return new SubscriptionSurvey(node);
+        return subscriptions;
     }
 
     /** To be called before {@link #start}. */

@@ -2,21 +2,42 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.GroupIds;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
+import org.apache.rocketmq.mqtt.cs.group.GroupName;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 
 /** Shows the subscriptions of this node to operators. Costs nothing while it is not used. */
-public record SubscriptionSurvey(NodeServices node) implements LocalSubscriptions {
+public final class SubscriptionSurvey implements LocalSubscriptions {
+
+    private static final int SESSIONS_PER_SECOND = 2_000;
+    private static final int MAX_COUNTS = 32;
+
+    private final NodeServices node;
+    private final Map<Question, Count> counts = new HashMap<>(); // guarded by this object
+
+    private record Question(String prefix, int most) {}
+
+    private record Count(CompletionStage<TopicLevels> levels, long until) {}
+
+    public SubscriptionSurvey(NodeServices node) {
+        this.node = node;
+    }
 
     @Override
     public List<Group> groups() {
@@ -41,19 +62,45 @@ public record SubscriptionSurvey(NodeServices node) implements LocalSubscription
 
     @Override
     public CompletionStage<List<ConnectedClients.Connection>> members(ClientId group, int most) {
-        return SessionSurvey.read(all(), each -> isMember(each.session(), group) ? LocalClients.connection(each) : null)
-                .thenApply(found -> found.stream()
-                        .sorted(Comparator.comparing(ConnectedClients.Connection::client))
-                        .limit(most)
-                        .toList());
+        GroupName name = GroupName.of(new TopicFilter(group.value()));
+        return name == null
+                ? CompletableFuture.completedStage(List.of())
+                : node.groups()
+                        .members(name)
+                        .thenComposeAsync(
+                                members -> SessionSurvey.read(sessionsOf(members, most), LocalClients::connection));
     }
 
-    private static boolean isMember(Session session, ClientId group) {
-        return session.subscriptions.all().stream().anyMatch(each -> group.equals(GroupIds.of(each.filter)));
+    private List<Surveyed> sessionsOf(List<GroupMember> members, int most) {
+        return members.stream()
+                .flatMap(each -> each instanceof SharedSubscription own ? Stream.of(own.client()) : Stream.empty())
+                .distinct()
+                .sorted(Comparator.comparing(ClientId::value))
+                .limit(most)
+                .map(client -> SessionSurvey.of(node.registry().find(client)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
+    /** Reads all sessions, so with many of them an answer serves later questions too. */
     @Override
-    public CompletionStage<TopicLevels> levels(String prefix, int most) {
+    public synchronized CompletionStage<TopicLevels> levels(String prefix, int most) {
+        long now = System.nanoTime();
+        counts.values().removeIf(each -> now - each.until >= 0);
+        Question question = new Question(prefix, most);
+        Count known = counts.get(question);
+        if (known != null) {
+            return known.levels;
+        }
+        CompletionStage<TopicLevels> levels = count(prefix, most);
+        long seconds = node.registry().size() / SESSIONS_PER_SECOND;
+        if (seconds > 0 && counts.size() < MAX_COUNTS) {
+            counts.put(question, new Count(levels, now + TimeUnit.SECONDS.toNanos(seconds)));
+        }
+        return levels;
+    }
+
+    private CompletionStage<TopicLevels> count(String prefix, int most) {
         TopicLevels levels = new TopicLevels(prefix, most);
         return visit(session -> {
                     for (SubscriptionState each : session.subscriptions.all()) {

@@ -73,6 +73,15 @@ final class RefusedConnectsTest implements TrafficObserver {
     }
 
     @Test
+    void aFaultShowsNoSecret() {
+        gateway.fakes.authenticator =
+                credentials -> CompletableFuture.failedStage(new IllegalStateException("https://a/?key=secret"));
+        gateway.open().send(Bytes.connect("pump"));
+
+        assertThat(refused).extracting(RefusedConnection::detail).containsExactly("the authentication failed");
+    }
+
+    @Test
     void aLimitIsNamedByItsKey() {
         gateway.connect("first");
         gateway.open();

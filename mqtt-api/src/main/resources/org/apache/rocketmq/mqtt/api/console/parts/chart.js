@@ -5,12 +5,13 @@ import { compact, clock } from '../core/format.js';
 /**
  * @typedef {object} Chart
  * @property {number[]} times Seconds since 1970.
- * @property {{label: string, colour: string, values: (number | null)[]}[]} series `colour` names a variable of the theme.
+ * @property {{label: string, colour: string, hasGaps?: boolean, values: (number | null)[]}[]} series `colour` names a variable
+ *   of the theme. A series with gaps has no value while nothing happens; its line connects the others.
  * @property {{at: string, kind: string}[]} marks
  * @property {string} unit
  */
 
-const FONT = '11px system-ui, sans-serif';
+
 const DAY_SECONDS = 86400;
 const TICK_SECONDS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 10800, 21600, 43200, DAY_SECONDS, 2 * DAY_SECONDS, 4 * DAY_SECONDS];
 
@@ -57,7 +58,8 @@ class TimeChart extends HTMLElement {
   }
 
   #options() {
-    const axis = { stroke: this.#colour('muted'), font: FONT, ticks: { show: false }, gap: 4 };
+    const rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
+    const axis = { stroke: this.#colour('muted'), font: `${Math.round(0.72 * rem)}px ${getComputedStyle(this).fontFamily}`, ticks: { show: false }, gap: 4 };
     const label = (seconds, step) => clock(seconds * 1000, step >= DAY_SECONDS ? 'day' : 'minute');
     return {
       width: this.clientWidth,
@@ -67,12 +69,12 @@ class TimeChart extends HTMLElement {
       cursor: { y: false, drag: { x: false }, sync: { key: 'page' } },
       scales: { y: { range: (_, least, most) => [0, Math.max(1, most * 1.15)] } },
       axes: [
-        { ...axis, size: 22, space: 64, incrs: TICK_SECONDS, grid: { show: false }, values: (_, all, index, space, step) => all.map((one) => label(one, step)) },
-        { ...axis, size: 42, space: 28, grid: { stroke: this.#colour('line'), width: 1 }, values: (_, all) => all.map(compact) },
+        { ...axis, size: 1.4 * rem, space: 4 * rem, incrs: TICK_SECONDS, grid: { show: false }, values: (_, all, index, space, step) => all.map((one) => label(one, step)) },
+        { ...axis, size: 2.7 * rem, space: 1.9 * rem, grid: { stroke: this.#colour('line'), width: 1 }, values: (_, all) => all.map(compact) },
       ],
       series: [
         {},
-        ...this.#chart.series.map(({ colour }) => ({ stroke: this.#colour(colour), fill: this.#colour(colour, 0.12), width: 2, points: { show: false } })),
+        ...this.#chart.series.map(({ colour, hasGaps }) => ({ spanGaps: hasGaps, stroke: this.#colour(colour), fill: this.#colour(colour, 0.12), width: 2, points: { show: false } })),
       ],
       hooks: { draw: [(plot) => this.#drawMarks(plot)], setCursor: [(plot) => this.#showValues(plot)] },
     };

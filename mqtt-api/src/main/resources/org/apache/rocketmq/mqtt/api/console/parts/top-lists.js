@@ -47,7 +47,17 @@ export const topLists = () => LISTS.filter(({ operation }) => offers(operation))
 /** @param {TopList} list @param {number} limit @param {AbortSignal} signal @param {string} [address] Of refused connections. */
 export async function loadTop(list, limit, signal, address) {
   const page = await settled(call(list.operation, { limit, by: list.by, address }, { signal }));
-  return list.name === 'groups' && page.items ? { items: page.items.filter(isBehind).sort((a, b) => b.behind - a.behind) } : page;
+  if (list.name !== 'groups' || !page.items) return page;
+  const later = page.next ? await groupsBehind(page.items, signal) : [];
+  return { items: [...page.items, ...later].filter(isBehind).sort((a, b) => b.behind - a.behind) };
+}
+
+/** The list of groups is in the order of their ids, so its first page may lack the worst ones. */
+async function groupsBehind(known, signal) {
+  const { items = [] } = await settled(call('topBehind', { limit: 100 }, { signal }));
+  const missing = items.filter(({ client, isGroup }) => isGroup && !known.some(({ id }) => id === client)).slice(0, 10);
+  const pages = await Promise.all(missing.map(({ client }) => settled(call('group', { id: client }, { signal }))));
+  return pages.flatMap(({ group }) => group ?? []);
 }
 
 /** @param {TopList} list @param {any} item */

@@ -13,7 +13,7 @@ export const PERIODS = Object.keys(PERIOD_SECONDS);
 const TRENDS = [
   { name: 'connections', isLarge: true, series: [['connections', 'series-1']] },
   { name: 'messages', isLarge: true, unit: 'perSecond', series: [['received', 'series-2'], ['sent', 'series-3']] },
-  { name: 'storeMillis', unit: 'millis', series: [['storeMillis', 'series-1']] },
+  { name: 'storeMillis', hasGaps: true, unit: 'millis', series: [['storeMillis', 'series-1']] },
   { name: 'backlog', series: [['backlog', 'series-4']] },
   { name: 'discarded', unit: 'perSecond', series: [['discarded', 'series-5']] },
 ];
@@ -25,12 +25,12 @@ const TRENDS = [
 export function trends(page, now) {
   const { times, points } = everyStep(page);
   return html`<div class="trends">
-    ${TRENDS.map(({ name, isLarge, unit, series }) => {
+    ${TRENDS.map(({ name, isLarge, hasGaps, unit, series }) => {
       const chart = {
         times,
         unit: unit ? t(`unit.${unit}`) : '',
         marks: page.marks.filter(({ kind }) => kind !== 'drop' || name === 'connections'),
-        series: series.map(([key, colour]) => ({ label: t(`series.${key}`), colour, values: points.map((point) => point?.[key] ?? null) })),
+        series: series.map(([key, colour]) => ({ label: t(`series.${key}`), colour, hasGaps, values: points.map((point) => point?.[key] ?? null) })),
       };
       return html`<section class="card trend ${isLarge ? 'large' : ''}">
         <h2>${t(`trend.${name}`)}</h2>
@@ -60,20 +60,21 @@ function value(key, colour, present, unit, note) {
   </p>`;
 }
 
-/** Compares the last points with the average of the period. */
+/** Compares the last points with the median of the period, which a short peak does not move. */
 function change(values) {
   const known = values.filter((one) => one !== null);
-  const mean = (some) => some.reduce((sum, one) => sum + one, 0) / some.length;
-  if (known.length < 12 || mean(known) === 0) return nothing;
-  const percent = Math.round((mean(known.slice(-3)) / mean(known) - 1) * 100);
+  const median = (some) => some.toSorted((a, b) => a - b)[some.length >> 1];
+  if (known.length < 12 || median(known) === 0) return nothing;
+  const percent = Math.round((median(known.slice(-3)) / median(known) - 1) * 100);
   if (Math.abs(percent) < 5) return html`<span class="change">${t('trend.steady')}</span>`;
   return html`<span class="change">${t(percent > 0 ? 'trend.above' : 'trend.below', { n: Math.abs(percent) })}</span>`;
 }
 
-/** The marks of the charts in words: the largest drop, and the latest others. */
+/** The marks of the charts in words: the latest ones, the latest drop and the largest. */
 export function markList({ marks }) {
-  const largest = marks.filter(({ kind }) => kind === 'drop').sort((a, b) => b.from - b.to - (a.from - a.to))[0];
-  const shown = marks.filter((mark, i) => mark === largest || i >= marks.length - SHOWN_MARKS).reverse();
+  const drops = marks.filter(({ kind }) => kind === 'drop');
+  const largest = drops.toSorted((a, b) => b.from - b.to - (a.from - a.to))[0];
+  const shown = marks.filter((mark, i) => mark === largest || mark === drops.at(-1) || i >= marks.length - SHOWN_MARKS).reverse();
   if (shown.length === 0) return nothing;
   return html`<section class="card">
     <h2>${t('marks')}</h2>

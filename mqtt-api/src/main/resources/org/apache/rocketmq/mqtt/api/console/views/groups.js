@@ -34,6 +34,6 @@ export const groups = {
 };
 
 function stateOf(group) {
-  const [severity, name] = group.members === 0 ? ['away', 'empty'] : isBehind(group) ? ['warning', 'behind'] : ['ok', 'ok'];
+  const [severity, name] = group.members === 0 ? ['away', group.gateway ? 'unreached' : 'empty'] : isBehind(group) ? ['warning', 'behind'] : ['ok', 'ok'];
   return html`<span class="state ${severity}">${t(`groupState.${name}`)}</span>`;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The messages for a client or a shared group, and from a client. */
-import { html } from '../lit/lit-html.js';
+import { html, nothing } from '../lit/lit-html.js';
 import { visible } from '../core/format.js';
 import { link } from '../core/route.js';
 import { rich, t } from '../core/texts.js';
@@ -11,10 +11,18 @@ import { loadMessages, messageList } from '../parts/messages.js';
 export const messages = {
   title: ({ client = '' }) =>
     rich('messages.of', { client: html`<a href=${link(client.startsWith('$share/') ? 'group' : 'client', { id: client })}>${visible(client)}</a>` }),
-  load: ({ client = '', before }, signal) => loadMessages('clientMessages', { id: client, after: before }, signal),
+  load: ({ client = '', direction, before }, signal) => loadMessages('clientMessages', { id: client, direction, after: before }, signal),
 
   render: (page, params) => html`
-    <p class="muted">${t('messages.help')}</p>
+    <nav class="tabs" aria-label=${t('trend.messages')}>
+      ${['to', 'from'].map(
+        (direction) =>
+          html`<a href=${link('messages', { client: params.client, direction })} aria-current=${direction === (params.direction ?? 'to') ? 'page' : nothing}>
+            ${t(`messages.${direction}`)}
+          </a>`,
+      )}
+    </nav>
+    <p class="muted">${t(params.direction === 'from' ? 'messages.from.help' : 'messages.to.help')}</p>
     ${messageList(page, 'messages', params, params.client)} ${deliveryQuestion(params.client)}
   `,
 };

@@ -68,7 +68,7 @@ function settingTable(items, params) {
       empty: t('settings.none'),
       items: items.filter(({ source }) => showsAll || source !== 'default'),
       columns: [
-        { label: t('settings.key'), cell: ({ key }) => html`<code class="id">${key}</code>` },
+        { label: t('settings.key'), cell: ({ key }) => html`<code>${key}</code>` },
         { label: t('settings.value'), cell: ({ value }) => visible(value) },
         { label: t('settings.source'), kind: 'wide', cell: ({ source }) => word('source', source) },
         { label: t('check.meaning'), kind: 'wide', cell: ({ description }) => html`<small lang="en">${description.replaceAll('`', '')}</small>` },
