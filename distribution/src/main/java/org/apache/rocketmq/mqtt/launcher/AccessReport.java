@@ -46,11 +46,11 @@ record AccessReport(
     /** A bundle of public authorities has more than a hundred. */
     private static final int SHOWN_OF_FILE = 10;
 
-    static AccessReport of(Settings settings, Authorizer authorizer, GatewayState stage) {
+    static AccessReport of(Settings settings, Authorizer authorizer, GatewayState stage, Runnable onUsersChanged) {
         Users users = settings.access().methods().stream()
                 .filter(AccessSettings.Users.class::isInstance)
                 .map(method ->
-                        new FileUsers(((AccessSettings.Users) method).settings().file()))
+                        new FileUsers(((AccessSettings.Users) method).settings().file(), onUsersChanged))
                 .findFirst()
                 .orElse(null);
         return new AccessReport(settings, authorizer, stage, users);

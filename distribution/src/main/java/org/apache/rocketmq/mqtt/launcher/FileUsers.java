@@ -11,13 +11,16 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 
-/** The file of users, for the REST API. The authenticator notices a change by itself. Safe for any thread. */
+/** The file of users, for the REST API.  Safe for any thread. */
 final class FileUsers implements AccessSource.Users {
 
     private final UsersFile file;
+    private final Runnable onChanged;
 
-    FileUsers(Path path) {
+    /** @param onChanged returns when the change applies */
+    FileUsers(Path path, Runnable onChanged) {
         file = new UsersFile(path);
+        this.onChanged = onChanged;
     }
 
     @FunctionalInterface
@@ -43,12 +46,18 @@ final class FileUsers implements AccessSource.Users {
 
     @Override
     public boolean put(String name, String hash) {
-        return inTurn(() -> file.put(name, PasswordHash.parse(hash)));
+        return change(() -> file.put(name, PasswordHash.parse(hash)));
     }
 
     @Override
     public boolean delete(String name) {
-        return inTurn(() -> file.delete(name));
+        return change(() -> file.delete(name));
+    }
+
+    private boolean change(Access<Boolean> access) {
+        boolean existed = inTurn(access);
+        onChanged.run();
+        return existed;
     }
 
     private synchronized <T> T inTurn(Access<T> access) {

@@ -334,6 +334,7 @@ class GatewayBeans {
             Settings settings,
             Metadata metadata,
             Authorizer authorizer,
+            Optional<AuthenticatorChain> authenticators,
             Optional<EventPublisher> publisher,
             PrometheusMeters meters) {
         SystemReport system =
@@ -341,7 +342,8 @@ class GatewayBeans {
         return new SelfReport(
                 durableState.nodeName(),
                 system,
-                AccessReport.of(settings, authorizer, stage),
+                AccessReport.of(
+                        settings, authorizer, stage, () -> authenticators.ifPresent(AuthenticatorChain::reloadUsers)),
                 stage,
                 pages,
                 dataServer,

@@ -24,14 +24,20 @@ final class FakeSearch implements MessageSearch {
 
     @Override
     public CompletionStage<Page> ofTopic(TopicName topic, long beforeMillis, int most) {
-        return page(entries.stream().filter(each -> each.message().topic().equals(topic)), beforeMillis, most);
+        return page(
+                entries.stream()
+                        .filter(each -> each.message().topic().equals(topic)
+                                && !each.id().startsWith("dispatch")),
+                beforeMillis,
+                most);
     }
 
     @Override
     public CompletionStage<Page> inQueue(QueueName queue, long beforeMillis, int most) {
         return page(
                 entries.stream()
-                        .filter(each -> each.message().topic().firstLevel().equals("a")),
+                        .filter(each -> each.id().startsWith("dispatch")
+                                || each.message().topic().firstLevel().equals("a")),
                 beforeMillis,
                 most);
     }

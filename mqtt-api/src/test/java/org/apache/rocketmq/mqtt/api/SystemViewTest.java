@@ -127,6 +127,16 @@ final class SystemViewTest extends TwoGateways {
     }
 
     @Test
+    void aDeletedGroupContinuesWithoutAGapForItsMembers() throws Exception {
+        directory.connect(GROUP, "two", true);
+        two.system.groups = List.of(new Group(GROUP, 1, 32, 584, 264_000, 5, 0.5));
+
+        assertThat(one.send("DELETE", GROUP_PATH, "").statusCode()).isEqualTo(200);
+        assertThat(two.clients.changed).containsExactly(GROUP);
+        assertThat(one.send("GET", GROUP_PATH, "").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void aBusyGroupThatKeepsUpIsWell() throws Exception {
         directory.connect(GROUP, "two", true);
         two.system.groups = List.of(new Group(GROUP, 8, 250, 0, 20, 900, 900));

@@ -101,6 +101,17 @@ final class TopicsTest extends TwoGateways {
     }
 
     @Test
+    void theMessageOfAServiceIsListedOnce() throws Exception {
+        two.topics.add(new TopicName("cmd/pump"), null);
+        one.search.add("missed", message("cmd/pump", "on"), 1_000);
+        one.search.add("sent", message("cmd/pump", "on"), 2_000);
+        one.search.add("dispatch", message("cmd/pump", "on"), 2_010);
+
+        assertThat(values(one.get("/clients/pump/messages", "MessagePage"), "id"))
+                .containsExactly("dispatch", "missed");
+    }
+
+    @Test
     void theMessagesFromAClientDoNotHideThoseForIt() throws Exception {
         TopicName topic = new TopicName("readings/pump");
         two.topics.add(topic, new ClientId("pump"));

@@ -167,7 +167,7 @@ final class Commands {
                             "groups move",
                             List.of("ID"),
                             "/groups/{id}/position",
-                            List.of("to"),
+                            List.of("to", "reason"),
                             "skips the waiting messages of a group (--to now), or delivers those since a time again")
                     .with("PUT")
                     .confirmed("Move the position of ID?"),
@@ -281,7 +281,7 @@ final class Commands {
                             "clients move",
                             List.of("ID"),
                             "/clients/{id}/position",
-                            List.of("to"),
+                            List.of("to", "reason"),
                             "skips waiting messages (--to now), or delivers those since a time again")
                     .with("PUT")
                     .confirmed("Disconnect ID and move its position?"),
@@ -319,7 +319,7 @@ final class Commands {
                             "bans add",
                             List.of("KIND", "WHO"),
                             "/bans/{kind}/{who}",
-                            List.of("until"),
+                            List.of("until", "reason"),
                             "bans a client, user or address, and disconnects it")
                     .with("PUT")
                     .confirmed("Ban the KIND WHO?"),
@@ -336,7 +336,7 @@ final class Commands {
                             "users add",
                             List.of("NAME", Command.PASSWORD),
                             "/users/{name}",
-                            List.of("scram"),
+                            List.of("scram", "reason"),
                             "adds a user to the files of all gateways, or changes its password")
                     .with("PUT"),
             Command.show(

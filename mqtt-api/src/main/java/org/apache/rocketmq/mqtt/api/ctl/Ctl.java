@@ -103,8 +103,12 @@ public final class Ctl {
         if (password >= 0) {
             arguments.options().put("password", password(arguments.values().get(password)));
         }
+        String reason = command.hasJsonBody() ? arguments.options().remove("reason") : null;
         String json = command.hasJsonBody() ? json(arguments.options()) : null;
-        String target = json == null ? path + query(path, arguments.options()) : path;
+        String target = path
+                + query(
+                        path,
+                        json == null ? arguments.options() : reason == null ? Map.of() : Map.of("reason", reason));
         Answer answer = api.send(command.method(), target, json == null ? body(arguments) : json);
         boolean isTable = arguments.output().equals("table");
         if (isFailure(answer)) {
@@ -129,7 +133,10 @@ public final class Ctl {
         } else {
             out.println(answer.body());
         }
-        return 0;
+        // Unlike other changes, that of a user never reaches a gateway that missed it.
+        return path.startsWith("/users/") && shown.get("unreached") instanceof JsonArray missed && !missed.isEmpty()
+                ? FAILED
+                : 0;
     }
 
     /** Reads as many pages as necessary. */

@@ -87,9 +87,10 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
         return find(id).thenCompose(group -> positions.move(id, millis));
     }
 
-    /** Connected members stay subscribed, so their group begins again, with new messages. */
+    /** Connected members would begin the group again, and miss the messages until then. So it skips its messages. */
     private CompletionStage<Changed> delete(Request request) {
         ClientId id = id(request);
-        return find(id).thenCompose(group -> clients.forget(id));
+        return find(id).thenCompose(group ->
+                group.members() > 0 ? positions.move(id, PositionResource.TO_NOW) : clients.forget(id));
     }
 }

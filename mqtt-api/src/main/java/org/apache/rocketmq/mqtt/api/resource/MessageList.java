@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
 
     private static final int MAX_MESSAGES = 100;
     private static final int USUAL_MESSAGES = 20;
+    private static final long DISPATCH_MILLIS = 60_000;
 
     /** Searches for one client, of each kind. Each takes several requests to all brokers. */
     private static final int MAX_SEARCHES = 8;
@@ -95,7 +97,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
                 .thenCompose(filters -> naming.thenCompose(named -> inQueues(client, filters, range)
                         .thenCompose(queued -> inTopics(named, range, entry -> true)
                                 .thenApply(others -> {
-                                    Page both = merged(queued, others, range.most);
+                                    Page both = merged(queued, withoutDispatched(others, queued), range.most);
                                     // The search of a busy parent topic covers only seconds, which must not hide what
                                     // is found.
                                     return both.entries().isEmpty()
@@ -110,6 +112,27 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
         return topics.of(client, true, MAX_SEARCHES)
                 .thenCompose(
                         used -> inTopics(used, range, isOwn).thenApply(page -> view(page, range, used.isComplete())));
+    }
+
+    /** A queue has the message of a service under the id of its dispatch, which is stored a little later. */
+    private static Page withoutDispatched(Page ofTopics, Page queued) {
+        List<Entry> left = new ArrayList<>(ofTopics.entries());
+        for (Entry copy : queued.entries()) {
+            if (copy.message().publisher() == null
+                    && left.stream().noneMatch(each -> each.id().equals(copy.id()))) {
+                left.stream().filter(each -> isOriginal(each, copy)).findFirst().ifPresent(left::remove);
+            }
+        }
+        return new Page(left, ofTopics.fromMillis(), ofTopics.silentBrokers());
+    }
+
+    private static boolean isOriginal(Entry entry, Entry copy) {
+        return entry.message().publisher() == null
+                && Math.abs(copy.storedAtMillis() - entry.storedAtMillis()) < DISPATCH_MILLIS
+                && entry.message().topic().equals(copy.message().topic())
+                && Arrays.equals(
+                        entry.message().payload().bytes(),
+                        copy.message().payload().bytes());
     }
 
     private CompletionStage<Page> inQueues(ClientId client, List<TopicFilter> filters, Range range) {

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** Moves the position of a stored session: to now, to skip waiting messages, or to a time, to get some again. */
 public record PositionResource(ClientResource clients, PositionMoves moves) {
 
+    static final long TO_NOW = Long.MAX_VALUE;
+
     private static final String NOW = "now";
     private static final String EXPECTED = "now, or a time in the past such as 2026-01-31T00:00:00Z";
 
@@ -48,7 +50,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
         if (to == null) {
             throw ApiException.invalid("to", "missing", EXPECTED);
         }
-        return to.equals(NOW) ? Long.MAX_VALUE : time(to).toEpochMilli();
+        return to.equals(NOW) ? TO_NOW : time(to).toEpochMilli();
     }
 
     CompletionStage<Changed> move(ClientId client, long millis) {
@@ -62,7 +64,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
             }
             return positions(found, millis)
                     .thenCompose(positions -> clients.changes()
-                            .move(entry, positions)
+                            .move(entry, positions, millis == TO_NOW)
                             .thenAccept(done -> moves.add(entry.client(), found.state(), positions)))
                     .thenApply(done -> new Changed(entry.client().value(), entry.node() != null, true));
         });

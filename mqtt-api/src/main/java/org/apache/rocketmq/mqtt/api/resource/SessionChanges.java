@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Entry;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves and deletes sessions. The gateway of a connected client does it, because only that one can keep the connection open
@@ -27,8 +28,15 @@ public final class SessionChanges {
     private final Operation<Delete, Done> delete;
     private final Consumer<ClientId> onDeleted;
 
-    /** @param positions by light queue */
-    record Move(String client, Map<String, StartPoint> positions, long expirySeconds) {}
+    /**
+     * @param positions by light queue
+     * @param isSkip never backwards; null from gateways of earlier releases
+     */
+    record Move(
+            String client,
+            Map<String, StartPoint> positions,
+            long expirySeconds,
+            @Nullable Boolean isSkip) {}
 
     record Delete(String client) {}
 
@@ -42,8 +50,10 @@ public final class SessionChanges {
         move = calls.define("sessions.move", Move.class, Done.class, request -> {
             Map<QueueName, StartPoint> positions = new HashMap<>();
             request.positions.forEach((queue, to) -> positions.put(new QueueName(queue), to));
-            return clients.get()
-                    .move(new ClientId(request.client), positions, request.expirySeconds)
+            ClientId client = new ClientId(request.client);
+            return (Boolean.TRUE.equals(request.isSkip)
+                            ? clients.get().skip(client, positions, request.expirySeconds)
+                            : clients.get().move(client, positions, request.expirySeconds))
                     .thenApply(moved -> new Done());
         });
         delete = calls.define(
@@ -53,10 +63,10 @@ public final class SessionChanges {
                 request -> clients.get().forget(new ClientId(request.client)).thenApply(deleted -> new Done()));
     }
 
-    CompletionStage<Done> move(Entry client, Map<QueueName, StartPoint> positions) {
+    CompletionStage<Done> move(Entry client, Map<QueueName, StartPoint> positions, boolean isSkip) {
         Map<String, StartPoint> byName = new HashMap<>();
         positions.forEach((queue, to) -> byName.put(queue.value(), to));
-        return run(move, client, new Move(client.client().value(), byName, client.expirySeconds()));
+        return run(move, client, new Move(client.client().value(), byName, client.expirySeconds(), isSkip));
     }
 
     CompletionStage<Done> delete(Entry client) {

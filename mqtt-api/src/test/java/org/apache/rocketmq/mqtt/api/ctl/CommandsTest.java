@@ -62,6 +62,8 @@ final class CommandsTest {
         assertThat(Commands.ALL).allSatisfy(command -> {
             JsonObject operation = operation(command);
             List<String> sent = command.options().stream()
+                    .filter(name ->
+                            !name.equals("reason") || !parameters(operation).contains(name)) // never in a body
                     .map(name -> name.startsWith("no-") ? name.substring(3) : name)
                     .toList();
             assertThat(command.hasJsonBody() ? properties(operation) : parameters(operation))

@@ -72,6 +72,11 @@ public interface ConnectedClients {
      */
     CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds);
 
+    /** Like {@link #move}, but never backwards: the client may have passed the positions since they were read. */
+    default CompletionStage<Void> skip(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
+        return move(client, positions, expirySeconds);
+    }
+
     /**
      * A connection.
      *

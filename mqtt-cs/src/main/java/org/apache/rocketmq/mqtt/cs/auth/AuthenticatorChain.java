@@ -169,6 +169,15 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         return (readsPassword ? RefusalReason.NO_CREDENTIALS : RefusalReason.NOT_AUTHORIZED).verdict();
     }
 
+    /** Returns when a change of the file of users is in use. */
+    public void reloadUsers() {
+        for (Link link : links) {
+            if (link.authenticator instanceof FileAuthenticator users) {
+                users.reload();
+            }
+        }
+    }
+
     @Override
     public void close() {
         for (int i = owned.size() - 1; i >= 0; i--) {

@@ -78,7 +78,7 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
                 content -> Users.of(settings.file(), content),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "good"),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "bad"));
-        this.checks = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), users::reloadIfChanged);
+        this.checks = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), this::check);
         this.pool = new VerifierPool("password", settings.threads(), QUEUED_PER_THREAD, meters);
         this.correctPasswords = Caffeine.newBuilder()
                 .expireAfterWrite(CACHED_FOR)
@@ -92,6 +92,16 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
                 : settings.clusterSecret().getBytes(StandardCharsets.UTF_8);
         byte[] purpose = "SCRAM for unknown users".getBytes(StandardCharsets.UTF_8);
         this.scramDecoys = new Hmac("HmacSHA256", new Hmac("HmacSHA256", secret).of(purpose));
+    }
+
+    private synchronized void check() {
+        users.reloadIfChanged();
+    }
+
+    /** Uses a file that is known to be complete at once. Blocks. */
+    synchronized void reload() {
+        check();
+        check(); // a change counts when two checks have seen it
     }
 
     @Override

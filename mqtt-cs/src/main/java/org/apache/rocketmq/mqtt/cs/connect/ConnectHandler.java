@@ -162,7 +162,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         ClientId id = connect.idOrNew();
         if (id == null || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
             clientId = LogText.of(connect.clientId());
-            end(Result.IDENTIFIER_REJECTED, "client id is empty or not acceptable");
+            end(Result.IDENTIFIER_REJECTED, "client id is empty, not acceptable, or longer than maxClientIdLength");
             return;
         }
         clientId = id.value();

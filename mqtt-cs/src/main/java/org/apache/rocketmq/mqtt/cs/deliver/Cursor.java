@@ -56,6 +56,7 @@ final class Cursor {
     private boolean hasFurtherParts;
 
     private @Nullable FetchedMessages slice;
+    private boolean hasOffset;
     private boolean behind;
     private boolean requesting;
 
@@ -108,8 +109,11 @@ final class Cursor {
 
     /** How many messages are in the queue behind the last one that was passed. Entries before the window are estimated. */
     long backlog() {
+        if (state == State.UNLOCATED) { // a session that resumes with a full output has not looked for its next message
+            locate();
+        }
         MessageWindow window = queue.window();
-        long entries = state == State.UNLOCATED ? 0 : Math.max(0, window.end() - offset);
+        long entries = state == State.UNLOCATED || !hasOffset ? 0 : Math.max(0, window.end() - offset);
         long known = Math.min(entries, window.size());
         long messages = 0;
         for (long at = window.end() - known; at < window.end(); at++) {
@@ -338,6 +342,7 @@ final class Cursor {
 
     private void continueAt(long next) {
         offset = next;
+        hasOffset = true;
         state = State.LOCATED;
         retryDelay = context.loop.settings.retryMin();
         if (!requesting) { // otherwise the caller continues

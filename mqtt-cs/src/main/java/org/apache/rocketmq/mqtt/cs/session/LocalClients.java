@@ -202,7 +202,12 @@ public final class LocalClients implements ConnectedClients {
 
     @Override
     public CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
-        return new SessionEditor(node, loop).move(client, positions, expirySeconds);
+        return new SessionEditor(node, loop).move(client, new SessionEditor.Target(positions, true), expirySeconds);
+    }
+
+    @Override
+    public CompletionStage<Void> skip(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
+        return new SessionEditor(node, loop).move(client, new SessionEditor.Target(positions, false), expirySeconds);
     }
 
     @Override

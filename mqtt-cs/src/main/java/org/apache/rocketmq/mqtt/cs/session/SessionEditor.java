@@ -35,6 +35,37 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final int ATTEMPTS = 3;
 
+    record Target(Map<QueueName, StartPoint> positions, boolean mayGoBack) {
+
+        List<SessionChange> changesOf(SessionState state) {
+            List<SessionChange> changes = new ArrayList<>();
+            positions.forEach((queue, to) -> {
+                StartPoint from = state.positions().get(queue);
+                if (from == null) {
+                    return; // a position in a queue that the session has left would be the start of a later
+                    // subscription
+                }
+                if (mayGoBack) {
+                    state.sentAhead()
+                            .getOrDefault(queue, Map.of())
+                            .keySet()
+                            .forEach(broker -> changes.add(new SessionChange.SentAhead(queue, broker, List.of())));
+                }
+                to.marks().forEach((broker, logPosition) -> {
+                    if (mayGoBack || logPosition > from.at(broker)) {
+                        changes.add(new SessionChange.Moved(queue, broker, logPosition));
+                    }
+                });
+            });
+            for (Delivery delivery : state.inflight()) {
+                if (delivery.isSkippedBy(positions)) {
+                    changes.add(new SessionChange.Completed(delivery.packetId()));
+                }
+            }
+            return changes;
+        }
+    }
+
     /** A clean claim deletes the session. */
     CompletionStage<Void> delete(ClientId client) {
         return claim(new ClaimRequest(client, true, 0, null, Map.of()))
@@ -42,24 +73,24 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     }
 
     /** Fails with REFUSED if the client has no session. */
-    CompletionStage<Void> move(ClientId client, Map<QueueName, StartPoint> positions, long expirySeconds) {
-        return move(new ClaimRequest(client, false, expirySeconds, null, Map.of()), positions, ATTEMPTS);
+    CompletionStage<Void> move(ClientId client, Target target, long expirySeconds) {
+        return move(new ClaimRequest(client, false, expirySeconds, null, Map.of()), target, ATTEMPTS);
     }
 
-    private CompletionStage<Void> move(ClaimRequest request, Map<QueueName, StartPoint> positions, int attempts) {
+    private CompletionStage<Void> move(ClaimRequest request, Target target, int attempts) {
         return claim(request).thenCompose(claimed -> {
             if (!claimed.isPresent()) { // it has just ended, and the claim has created an empty one
                 return release(claimed, unwritten -> List.of(new SessionChange.ExpiresAfter(0)))
                         .thenCompose(released -> failed(Category.REFUSED, request, "it has ended"));
             }
-            return writeAndRelease(claimed, positions).exceptionallyCompose(fault -> {
+            return writeAndRelease(claimed, target).exceptionallyCompose(fault -> {
                 GatewayException why = GatewayException.of(fault);
                 if (why.category() != Category.REFUSED) {
                     return CompletableFuture.failedStage(why);
                 }
                 // The client has connected between the claim and the write.
                 return attempts > 1
-                        ? move(request, positions, attempts - 1)
+                        ? move(request, target, attempts - 1)
                         : failed(Category.RETRY, request, "the client connects again and again; ban it first");
             });
         });
@@ -70,44 +101,21 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                 new GatewayException(category, "the session of " + request.client() + " was not moved: " + why));
     }
 
-    /** A position in a queue that the session has left would be the start of a later subscription. */
-    private static List<SessionChange> moves(SessionState state, Map<QueueName, StartPoint> positions) {
-        List<SessionChange> changes = new ArrayList<>();
-        positions.forEach((queue, to) -> {
-            if (state.positions().containsKey(queue)) {
-                state.sentAhead()
-                        .getOrDefault(queue, Map.of())
-                        .keySet()
-                        .forEach(broker -> changes.add(new SessionChange.SentAhead(queue, broker, List.of())));
-                to.marks()
-                        .forEach((broker, logPosition) ->
-                                changes.add(new SessionChange.Moved(queue, broker, logPosition)));
-            }
-        });
-        for (Delivery delivery : state.inflight()) {
-            if (delivery.isSkippedBy(positions)) {
-                changes.add(new SessionChange.Completed(delivery.packetId()));
-            }
-        }
-        return changes;
-    }
-
     /** Changes that go with the release would be dropped without an error after a later claim. */
-    private CompletionStage<Void> writeAndRelease(Claimed claimed, Map<QueueName, StartPoint> positions) {
-        List<SessionChange> changes = moves(claimed.state(), positions);
+    private CompletionStage<Void> writeAndRelease(Claimed claimed, Target target) {
+        List<SessionChange> changes = target.changesOf(claimed.state());
         CompletionStage<Void> written = PortCall.invoke(() -> sessions().write(claimed.claim(), changes));
         return written.handle((done, fault) -> fault == null)
                 .thenCompose(isMoved ->
-                        release(claimed, unwritten -> isMoved ? movedAgain(claimed, unwritten, positions) : unwritten))
+                        release(claimed, unwritten -> isMoved ? movedAgain(claimed, unwritten, target) : unwritten))
                 .thenCompose(released -> written);
     }
 
     /** The last changes of the connection count for the queues that are not moved. */
-    private static List<SessionChange> movedAgain(
-            Claimed claimed, List<SessionChange> unwritten, Map<QueueName, StartPoint> positions) {
+    private static List<SessionChange> movedAgain(Claimed claimed, List<SessionChange> unwritten, Target target) {
         List<SessionChange> changes = new ArrayList<>(unwritten);
         if (!changes.isEmpty()) {
-            changes.addAll(moves(claimed.state().after(unwritten), positions));
+            changes.addAll(target.changesOf(claimed.state().after(unwritten)));
         }
         return changes;
     }

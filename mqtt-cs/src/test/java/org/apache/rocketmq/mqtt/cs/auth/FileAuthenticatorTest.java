@@ -112,6 +112,16 @@ final class FileAuthenticatorTest {
     }
 
     @Test
+    void aChangeThroughTheApiAppliesAtOnce() throws IOException {
+        FileAuthenticator users = open(true);
+        write("alice", "another");
+
+        users.reload();
+
+        assertThat(verdict(users, by("c", "alice", "another"))).isEqualTo(new Accepted("alice"));
+    }
+
+    @Test
     void reloadsTheFileWhenItChanges() throws IOException {
         FileAuthenticator users = open(true);
         verdict(users, by("c", "alice", "secret"));

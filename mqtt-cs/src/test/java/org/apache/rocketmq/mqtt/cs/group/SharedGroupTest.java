@@ -186,6 +186,24 @@ final class SharedGroupTest {
     }
 
     @Test
+    void aGroupThatResumesWithoutRoomKnowsItsBacklog() {
+        one.subscribe(SHARED, 1);
+        store(1_000, 1);
+        gateway.pass(Duration.ofSeconds(2));
+        one.drop();
+        gateway.run();
+
+        two.send(Bytes.subscribe(1, SHARED, 1));
+        gateway.pass(Duration.ofSeconds(1));
+        gateway.pass(Duration.ofSeconds(1));
+        gateway.pass(Duration.ofSeconds(1));
+
+        assertThat(gateway.fakes.meters.gauge("mqtt_shared_backlog")
+                        + gateway.fakes.meters.gauge("mqtt_shared_unfinished"))
+                .isEqualTo(1_000);
+    }
+
+    @Test
     void theBacklogWaitsForTheNextMember() {
         one.subscribe(SHARED, 1);
         store(2, 1);

@@ -84,6 +84,26 @@ final class SessionEditorTest {
     }
 
     @Test
+    void aSkipDoesNotRepeatWhatTheClientHasGotMeanwhile() {
+        QueueName queue = fakes.store.queueOf(new TopicFilter("a"));
+        StartPoint end = fakes.store.recentPoint();
+        gateway.store("a", "new", 1);
+        TestClient client = connect();
+        gateway.run();
+        assertThat(client.received()).last().asString().contains("new");
+        client.send(Bytes.pubAck(1), Bytes.pubAck(2));
+
+        CompletionStage<Void> skipped =
+                gateway.operations().skip(new ClientId("c"), Map.of(queue, end), ClaimRequest.LONGEST);
+        gateway.pass(Duration.ofMillis(100));
+
+        assertThat(skipped).isCompleted();
+        TestClient back = connect();
+        gateway.run();
+        assertThat(back.received()).singleElement().asString().startsWith("CONNACK");
+    }
+
+    @Test
     void createsNoSessionIfItHasJustEnded() {
         CompletionStage<Void> deleted = gateway.operations().forget(new ClientId("c"));
         CompletionStage<Void> moved = moveToTheEnd();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.webhook;
 
+import java.net.ConnectException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -8,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +85,7 @@ final class WebhookClient implements AutoCloseable {
                 response.headers().firstValue(AllowedRate.HEADER).ifPresent(rate::set);
                 isPermitted = true;
             } else {
-                String answer = fault == null ? "status " + response.statusCode() : fault.toString();
+                String answer = fault == null ? "status " + response.statusCode() : describe(fault);
                 String problem = "webhookUrl: the answer to OPTIONS was " + answer + " (expected: the header "
                         + ALLOWED_ORIGIN + " with " + ORIGIN + " or *)";
                 boolean isForOthers = fault == null
@@ -137,5 +139,10 @@ final class WebhookClient implements AutoCloseable {
     public void close() {
         client.close();
         executor.shutdownNow();
+    }
+
+    private static String describe(Throwable fault) {
+        Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        return cause instanceof ConnectException ? "no connection to the receiver" : GatewayException.plainText(fault);
     }
 }

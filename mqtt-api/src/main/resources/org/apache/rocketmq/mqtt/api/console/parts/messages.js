@@ -13,24 +13,39 @@ import { problemBox, verdict } from './verdict.js';
 /** A search reads a limited number of messages, so that of a quiet topic may need several. */
 const MOST_SEARCHES = 5;
 const MINUTES_BACK = [10, 60];
+const PATIENCE_MILLIS = 100;
 
 let format = FORMATS[0];
+/** The latest search. Its page stays while the search is repeated. */
+let last = {};
 
-/** @param {string} operation @param {Record<string, unknown>} parameters @param {AbortSignal} signal */
-export async function loadMessages(operation, parameters, signal) {
-  let page = await settled(call(operation, parameters, { signal }));
-  for (let i = 1; i < MOST_SEARCHES && page.items?.length === 0 && page.next; i++) {
-    page = await settled(call(operation, { ...parameters, after: page.next }, { signal }));
+/** The rest of the page does not wait for a long search. @param {string} operation @param {Record<string, unknown>} parameters */
+export async function loadMessages(operation, parameters) {
+  const key = JSON.stringify([operation, parameters]);
+  const own = (last = last.key === key ? last : { key });
+  own.running ??= search(own, operation, parameters).finally(() => {
+    own.running = undefined;
+    if (last === own) redraw();
+  });
+  await Promise.race([own.running, new Promise((resume) => setTimeout(resume, PATIENCE_MILLIS))]);
+  return own;
+}
+
+async function search(own, operation, parameters) {
+  let page = await settled(call(operation, parameters));
+  for (let i = 1; i < MOST_SEARCHES && last === own && page.items?.length === 0 && page.next; i++) {
+    page = await settled(call(operation, { ...parameters, after: page.next }));
   }
-  return page;
+  own.page = page;
 }
 
 /**
- * @param {any} page What `loadMessages` returned.
+ * @param {any} search What `loadMessages` returned.
  * @param {string} view @param {Record<string, string>} params Of the view; `before` is a time.
  * @param {string} [client] Whom "Why?" is about.
  */
-export function messageList(page, view, params, client) {
+export function messageList({ page }, view, params, client) {
+  if (!page) return html`<p class="muted" role="status">${t('messages.searching')}</p>`;
   if (page.problem) return problemBox(page.problem);
   const before = (time) => link(view, { ...params, before: time });
   const hasPayloads = page.items.some(({ message }) => message.payload !== undefined);

@@ -22,7 +22,8 @@ export const find = {
   title: () => t('find.title'),
   async load({ q = '', go }, signal) {
     const ask = (operation, params) => (offers(operation) && q ? settled(call(operation, params, { signal })) : { items: [] });
-    const [exact, clients, message] = await Promise.all([
+    const [refusals, exact, clients, message] = await Promise.all([
+      ask('refusals', { limit: 1000 }),
       ask('clients', { id: [q] }),
       ask('clients', { prefix: q, limit: SHOWN }),
       // No message id is shorter; so a short text costs no search in the brokers.
@@ -32,12 +33,14 @@ export const find = {
     const target = message.id ? link('message', { id: q }) : isClient ? link('client', { id: q }) : undefined;
     const isTopic = !target && q.includes('/') && clients.items?.length === 0 && (offers('subscribers') || offers('retained'));
     if (go && (target || isTopic) && !signal.aborted) replace(target ?? link('topics', { topic: q }));
-    return { clients, message };
+    const refused = [...new Set((refusals.items ?? []).map(({ client }) => client).filter((id) => id?.startsWith(q)))].slice(0, SHOWN);
+    return { clients, message, refused };
   },
-  render: ({ clients, message }, { q = '' }) =>
+  render: ({ clients, message, refused }, { q = '' }) =>
     q
       ? html`
           ${message.id ? html`<p><a href=${link('message', { id: q })}>${rich('find.message', { topic: visible(message.message.topic) })}</a></p>` : nothing}
+          ${refused.map((id) => html`<p><span class="badge error">${t('top.refused.title')}</span> <a href=${link('client', { id })}>${visible(id)}</a></p>`)}
           ${clients.problem
             ? problemBox(clients.problem)
             : clientTable({ items: clients.items, caption: rich('find.clients', { q: visible(q) }), empty: t('find.noClients') })}

@@ -8,6 +8,7 @@ import { t, word } from '../core/texts.js';
 import { payloadView } from '../parts/payload.js';
 import { problemBox, verdict } from '../parts/verdict.js';
 
+const MOST_LEVELS = 6;
 const SEVERITY = { delivered: 'ok', waiting: 'warning', in_flight: 'warning', retrying: 'warning', unknown: 'unknown' };
 
 /** @type {import('../core/page.js').View} */
@@ -18,19 +19,28 @@ export const message = {
       settled(call('message', { id }, { signal })),
       client && offers('deliveries') ? settled(call('deliveries', { id, client }, { signal })) : undefined,
     ]);
-    const receivers = stored.message && !client ? await settled(call('subscribers', { topic: stored.message.topic, limit: 20 }, { signal })) : {};
-    return { stored, delivery, receivers: receivers.items ?? [] };
+    return { stored, delivery, receivers: stored.message && !client ? await candidates(stored.message.topic, signal) : [] };
   },
   render: ({ stored, delivery, receivers }, { id, client }) => html`
     ${delivery ? deliveryVerdict(delivery) : nothing} ${offers('deliveries') ? question(id, client) : nothing}
     ${receivers.length
       ? html`<p class="actions">
-          ${[...new Set(receivers.map((one) => one.client))].map((one) => html`<a class="button" href=${link('message', { id, client: one })}>${visible(one)}</a>`)}
+          ${receivers.map((one) => html`<a class="button" href=${link('message', { id, client: one })}>${visible(one)}</a>`)}
         </p>`
       : nothing}
     ${stored.problem ? problemBox(stored.problem) : details(stored)}
   `,
 };
+
+/** The subscribers of a topic, and the clients whose ids are levels of it: these may be away, without a session. */
+async function candidates(topic, signal) {
+  const levels = topic.split('/').filter(Boolean).slice(0, MOST_LEVELS);
+  const [subscribers, ...named] = await Promise.all([
+    settled(call('subscribers', { topic, limit: 20 }, { signal })),
+    ...levels.map((id) => settled(call('clientEvents', { id, limit: 1 }, { signal }))),
+  ]);
+  return [...new Set([...levels.filter((id, i) => named[i].items?.length > 0), ...(subscribers.items ?? []).map((one) => one.client)])];
+}
 
 function deliveryVerdict({ problem, verdict: result, text, client, filter, sentAt }) {
   if (problem) return problemBox(problem);

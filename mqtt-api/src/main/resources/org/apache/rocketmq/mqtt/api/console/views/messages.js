@@ -11,7 +11,7 @@ import { loadMessages, messageList } from '../parts/messages.js';
 export const messages = {
   title: ({ client = '' }) =>
     rich('messages.of', { client: html`<a href=${link(client.startsWith('$share/') ? 'group' : 'client', { id: client })}>${visible(client)}</a>` }),
-  load: ({ client = '', direction, before }, signal) => loadMessages('clientMessages', { id: client, direction, after: before }, signal),
+  load: ({ client = '', direction, before }) => loadMessages('clientMessages', { id: client, direction, after: before }),
 
   render: (page, params) => html`
     <nav class="tabs" aria-label=${t('trend.messages')}>

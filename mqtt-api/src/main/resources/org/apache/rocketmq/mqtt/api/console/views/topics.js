@@ -37,20 +37,22 @@ export const topics = {
 async function loadDetails({ topic, after, before, deleted }, signal) {
   const ask = (operation, params) => (offers(operation) ? settled(call(operation, params, { signal })) : undefined);
   if (isFilter(topic)) return { retained: await ask('retained', { filter: topic, after }) };
-  const [latest, subscribers, message] = await Promise.all([
-    loadMessages('messages', { topic, after: before }, signal),
+  const [below, latest, subscribers, message] = await Promise.all([
+    ask('topics', { prefix: `${topic}/`, limit: 1 }),
+    loadMessages('messages', { topic, after: before }),
     ask('subscribers', { topic, limit: 100 }),
     ask('retainedMessage', { topic }),
   ]);
   // The search for a deleted message reads much, so it waits until the user asks for it.
   const isDeleted = deleted && message?.problem?.status === 404;
-  return { latest, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
+  return { isBranch: below?.items?.length > 0, latest, subscribers, message, deleted: isDeleted ? await ask('deletedRetained', { topic }) : undefined };
 }
 
-function detailsOf({ retained, latest, subscribers, message, deleted }, params) {
+function detailsOf({ retained, isBranch, latest, subscribers, message, deleted }, params) {
   if (retained) return retained.problem ? problemBox(retained.problem) : html`${retainedTable(retained.items)} ${pager('topics', params, retained.next)}`;
   return html`
     <h2>${visible(params.topic)}</h2>
+    ${isBranch ? html`<p class="muted">${t('topics.branch')}</p>` : nothing}
     ${messageList(latest, 'topics', params)} ${subscribers ? subscriberTable(subscribers, params.topic) : nothing}
     ${message ? retainedMessage(message, deleted, params.topic) : nothing}
   `;
