@@ -34,6 +34,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private static final long FINISH_CHECK_MILLIS = 20;
 
+    /** Until then the session finds its backlog, which must not count as new messages. */
+    private static final int SETTLING_SECONDS = 3;
+
     private final GroupName name;
     private final GroupServices loop;
     private final EventExecutor executor;
@@ -53,6 +56,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private boolean willSend;
     private boolean usedElsewhere;
     private long finishedInSecond;
+    private long seconds;
     private volatile GroupStatus status;
 
     /**
@@ -87,6 +91,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                 session.backlog(),
                 TimeUnit.NANOSECONDS.toMillis(dispatcher.oldestNanos()),
                 finishedInSecond);
+        if (seconds++ < SETTLING_SECONDS) {
+            status = status.withoutArrivals();
+        }
         finishedInSecond = 0;
     }
 

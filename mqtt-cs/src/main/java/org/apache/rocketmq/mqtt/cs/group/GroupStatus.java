@@ -41,6 +41,10 @@ public record GroupStatus(
                 smoothed(finishedPerSecond, finished));
     }
 
+    GroupStatus withoutArrivals() {
+        return new GroupStatus(name, members, unfinished, backlog, oldestMillis, 0, finishedPerSecond);
+    }
+
     private static double smoothed(double average, long latest) {
         return Math.max(0, average + (latest - average) / SMOOTHING);
     }

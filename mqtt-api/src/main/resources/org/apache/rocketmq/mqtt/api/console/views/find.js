@@ -43,7 +43,9 @@ export const find = {
           ${refused.map((id) => html`<p><span class="badge error">${t('top.refused.title')}</span> <a href=${link('client', { id })}>${visible(id)}</a></p>`)}
           ${clients.problem
             ? problemBox(clients.problem)
-            : clientTable({ items: clients.items, caption: rich('find.clients', { q: visible(q) }), empty: t('find.noClients') })}
+            : refused.length > 0 && clients.items.length === 0
+              ? nothing
+              : clientTable({ items: clients.items, caption: rich('find.clients', { q: visible(q) }), empty: t('find.noClients') })}
           ${unreachedNote(clients.unreached)}
           ${/^[\d.]+\.\d+$|^[\da-f]*:[\da-f:]+$/i.test(q)
             ? html`<p><a href=${link('clients', { address: q })}>${t('find.address', { q })}</a></p>
