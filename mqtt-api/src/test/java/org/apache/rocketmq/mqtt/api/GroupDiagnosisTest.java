@@ -3,11 +3,6 @@ package org.apache.rocketmq.mqtt.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -17,72 +12,17 @@ import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.ClientEvents;
-import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The client {@code car} is a member of a group, which another gateway reads. The message is at position 5. */
-final class GroupDiagnosisTest {
+/** The client {@code car} is a member of a group, which another gateway reads. */
+final class GroupDiagnosisTest extends DeliveryQuestions {
 
     private static final String GROUP = "$share/g/a/#";
     private static final ClientId SESSION = new ClientId(GROUP);
-    private static final TopicFilter FILTER = new TopicFilter("a/#");
-
-    private final InMemoryCluster cluster = new InMemoryCluster();
-    private final InMemoryCluster.Member member = cluster.join("one");
-    private final FakeDirectory directory = new FakeDirectory();
-    private TestGateway asked;
-    private TestGateway serving;
-    private ClientEvents events;
-    private QueueName queue;
-    private long storedAt;
-
-    @BeforeEach
-    void start(@TempDir Path folder) {
-        InMemoryCluster.Member other = cluster.join("two");
-        asked = new TestGateway(member, directory, folder);
-        serving = new TestGateway(other, directory, folder);
-        events = serving.history.before(ClientEvents.UNUSED);
-        queue = asked.messages.queueOf(FILTER);
-        storedAt = System.currentTimeMillis();
-    }
-
-    @AfterEach
-    void stop() {
-        asked.close();
-        serving.close();
-    }
-
-    private static StartPoint at(long position) {
-        return new StartPoint(Map.of("b", position));
-    }
-
-    private String message(int qos, String kind) {
-        return "at." + storedAt + "." + qos + "." + kind;
-    }
-
-    private String why(String client) throws Exception {
-        return why(message(1, "plain"), client);
-    }
-
-    /** The verdict, a colon and the text. */
-    private String why(String message, String client) throws Exception {
-        String path =
-                "/messages/" + message + "/deliveries?client=" + URLEncoder.encode(client, StandardCharsets.UTF_8);
-        JsonObject answer =
-                JsonParser.parseString(asked.send("GET", path, "").body()).getAsJsonObject();
-        Schema.check("Delivery", answer);
-        assertThat(answer.get("client").getAsString()).isEqualTo(client);
-        return answer.get("verdict").getAsString() + ": " + answer.get("text").getAsString();
-    }
 
     private void join(String client, String spelling, Delivery... inflight) {
         TopicFilter shared = new TopicFilter(spelling);

@@ -79,55 +79,7 @@ public record StoreSettings(
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
     }
 
-    /** Subscribers also get the messages that address one client. */
-    public StoreSettings(
-            List<String> nameServers,
-            ClusterAccess access,
-            String defaultParentTopic,
-            String dispatchTopic,
-            String retryTopic,
-            String notifyRetryTopic,
-            Set<String> reservedTopics,
-            boolean autoCreateTopics,
-            int topicQueues,
-            Set<String> feedTopics,
-            Duration sendTimeout,
-            Duration storeTimeout,
-            Duration pullHold,
-            long windowMemory,
-            long pendingMemory,
-            Duration sweepInterval,
-            Duration refreshInterval,
-            boolean awaitSlave,
-            boolean deliverFromMemory,
-            BrokerChoice brokerChoice,
-            int maxFileLightQueues) {
-        this(
-                nameServers,
-                access,
-                defaultParentTopic,
-                dispatchTopic,
-                retryTopic,
-                notifyRetryTopic,
-                reservedTopics,
-                autoCreateTopics,
-                topicQueues,
-                feedTopics,
-                sendTimeout,
-                storeTimeout,
-                pullHold,
-                windowMemory,
-                pendingMemory,
-                sweepInterval,
-                refreshInterval,
-                awaitSlave,
-                deliverFromMemory,
-                brokerChoice,
-                maxFileLightQueues,
-                false);
-    }
-
-    /** With the default budget of light queues. */
+    /** With the default budget of light queues, and without private messages. */
     public StoreSettings(
             List<String> nameServers,
             ClusterAccess access,
@@ -170,7 +122,8 @@ public record StoreSettings(
                 awaitSlave,
                 deliverFromMemory,
                 brokerChoice,
-                LightQueueBudget.DEFAULT_IN_FILES);
+                LightQueueBudget.DEFAULT_IN_FILES,
+                false);
     }
 
     /** With the default choice of brokers. */

@@ -102,6 +102,7 @@ public final class TestSettings {
                 awaitsSlave,
                 true,
                 brokerChoice,
-                maxFileLightQueues);
+                maxFileLightQueues,
+                false);
     }
 }

@@ -60,7 +60,7 @@ public record Settings(
         List<String> hostWarnings,
         EffectiveSettings effective) {
 
-    /** Settings whose keys the REST API cannot show. */
+    /** Without the list of keys and values that the REST API shows. */
     public Settings(
             StoreSettings store,
             String nameServerSetting,

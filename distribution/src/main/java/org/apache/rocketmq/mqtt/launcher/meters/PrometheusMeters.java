@@ -127,7 +127,7 @@ public final class PrometheusMeters implements Meters, AutoCloseable {
                 .sum();
     }
 
-    /** The sum of the times of a timer, whose {@link #sum} is their number. */
+    /** The total time that a timer has recorded. {@link #sum} returns how many times it has recorded. */
     public double totalMillis(String name) {
         return registry.find(name).timers().stream()
                 .mapToDouble(timer -> timer.totalTime(TimeUnit.MILLISECONDS))

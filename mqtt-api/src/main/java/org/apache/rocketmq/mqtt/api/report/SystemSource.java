@@ -27,7 +27,7 @@ public interface SystemSource {
     /**
      * Totals since the start.
      *
-     * @param stored messages whose times are in {@code storeMillis}
+     * @param stored number of stored messages; {@code storeMillis} is their total time
      */
     record Counters(
             Instant startedAt, long sent, long discarded, long stored, double storeMillis, long processorMillis) {}

@@ -59,7 +59,7 @@ public final class AuditResource {
 
     record Entries(List<AuditEntry> entries) {
 
-        /** An earlier release reports its latest entries, whatever it is asked. */
+        /** Gateways of earlier releases ignore filters and paging, so their older entries are missing. */
         Stream<Unreached> lack(Question question) {
             boolean selects = !question.equals(new Question(question.most, null, null, null, null));
             return selects && entries.size() >= question.most && entries.get(0).kind() == null

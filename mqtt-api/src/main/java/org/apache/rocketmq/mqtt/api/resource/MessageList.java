@@ -48,7 +48,7 @@ public record MessageList(MessageSearch search, ClientResource clients, TopicRes
      * All messages of a period.
      *
      * @param next start of the period; null if there are no older messages
-     * @param silentBrokers whose messages are missing
+     * @param silentBrokers brokers that did not answer
      * @param isComplete false if some subscriptions or topics of the client were not searched
      */
     record MessagePage(

@@ -37,7 +37,7 @@ public final class UserResource {
 
     record UserRequest(@Nullable String password, @Nullable Boolean scram) {}
 
-    /** @param missingOn gateways whose files lack the user */
+    /** @param missingOn gateways that do not have this user */
     record User(String name, List<String> missingOn) {}
 
     record UserPage(List<User> items, @Nullable String next, List<Unreached> unreached) {}

@@ -138,8 +138,7 @@ public final class Permissions {
         if (limit == null) {
             return null;
         }
-        String detail = "topic=" + LogText.of(topic) + " (expected: maxTopicLength=" + limits.maxTopicLength()
-                + " bytes and maxTopicLevels=" + limits.maxTopicLevels() + " at most)";
+        String detail = "topic=" + LogText.of(topic) + " (expected: " + TopicLimits.expectedFor(topic, limits) + ")";
         return reached(limit, person.client().value(), detail);
     }
 

@@ -113,7 +113,7 @@ final class Cursor {
             locate();
         }
         MessageWindow window = queue.window();
-        long entries = state == State.UNLOCATED || !hasOffset ? 0 : Math.max(0, window.end() - offset);
+        long entries = hasOffset ? Math.max(0, window.end() - offset) : 0;
         long known = Math.min(entries, window.size());
         long messages = 0;
         for (long at = window.end() - known; at < window.end(); at++) {

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
@@ -28,7 +29,7 @@ record DirectMessageHandler(
         RoutedMessageHandler subscribers)
         implements BackendMessageHandler {
 
-    static final String NAME = "peers";
+    static final String NAME = DispatchKeys.DIRECT;
 
     @Override
     public String name() {

@@ -8,6 +8,7 @@ import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +28,7 @@ record Dispatch(
         boolean again,
         CompletableFuture<Void> done) {
 
-    /** A reference names only messages of one <em>block</em>: so many offsets, from a multiple of this number on. */
-    static final int BLOCK_SIZE = 32;
+    static final int BLOCK_SIZE = DispatchKeys.BLOCK_SIZE;
 
     /** The first offset of the block that has an offset of a consume queue. */
     static long blockOf(long queueOffset) {

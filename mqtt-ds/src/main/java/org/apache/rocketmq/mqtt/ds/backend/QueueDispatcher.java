@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.ReferenceStore;
@@ -85,12 +86,11 @@ final class QueueDispatcher implements QueueHandler {
     /** Names the original message and the handler, but not the queues: they may differ when it is repeated. */
     private String key(String handler, long position, MessageExt stored) {
         if (!store.references().showsLogOffsets(broker, stored.getTopic())) {
-            // Messages of other queues have the same position. The time differs if an offset is used again.
-            return "feed-" + handler + '-' + stored.getTopic() + '/' + stored.getQueueId() + '/'
-                    + stored.getQueueOffset() + '/' + stored.getStoreTimestamp() + '-' + broker.name();
+            // Messages of other queues have the same position.
+            return DispatchKeys.byOffset(handler, stored, broker.name());
         }
         String part = InnerBatches.isPart(stored) ? "." + stored.getQueueOffset() : "";
-        return "feed-" + handler + '-' + position + part + '-' + broker.name();
+        return DispatchKeys.byPosition(handler, position, part, broker.name());
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ record RoutedMessageHandler(
         Meters.Counter invalidProperties)
         implements BackendMessageHandler {
 
-    static final String NAME = "routed";
+    static final String NAME = DispatchKeys.ROUTED;
 
     private static final Logger LOG = LoggerFactory.getLogger(RoutedMessageHandler.class);
 

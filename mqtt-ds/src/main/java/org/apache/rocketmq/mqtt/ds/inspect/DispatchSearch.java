@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.KeyIndex;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.slf4j.Logger;
@@ -30,16 +31,11 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
 
     private static final Logger LOG = LoggerFactory.getLogger(DispatchSearch.class);
 
-    // These values and the keys are stored data: QueueDispatcher writes them.
-    private static final int BLOCK_SIZE = 32;
-    private static final String OF_CLIENTS = "peers";
-    private static final String OF_FILTERS = "routed";
-
     /** The original if no light queue has the message, or a broker that may know does not answer. */
     CompletionStage<Found> run() {
         // A message to one client may also match filters of others, and is then added twice.
-        CompletionStage<Optional<Found>> direct = mayAddressClient() ? addedBy(OF_CLIENTS) : none();
-        return orElse(direct, () -> addedBy(OF_FILTERS))
+        CompletionStage<Optional<Found>> direct = mayAddressClient() ? addedBy(DispatchKeys.DIRECT) : none();
+        return orElse(direct, () -> addedBy(DispatchKeys.ROUTED))
                 .thenApply(found -> found.orElse(original))
                 .exceptionally(fault -> {
                     LOG.debug(
@@ -57,21 +53,13 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
     private CompletionStage<Optional<Found>> addedBy(String reader) {
         if (cluster.routes().isCompacted(stored.getTopic())
                 || broker.capabilities().hasTieredStorage()) {
-            return atAnyBroker(keyOf(
-                    reader,
-                    stored.getTopic()
-                            + '/'
-                            + stored.getQueueId()
-                            + '/'
-                            + stored.getQueueOffset()
-                            + '/'
-                            + stored.getStoreTimestamp()));
+            return atAnyBroker(MessageCodec.uniqueKeyOf(DispatchKeys.byOffset(reader, stored, broker.name())));
         }
-        return orElse(atAnyBroker(keyOf(reader, Long.toString(original.position()))), () -> inEarlierReference(reader));
+        return orElse(atAnyBroker(keyOf(reader, original.position())), () -> inEarlierReference(reader));
     }
 
-    private String keyOf(String reader, String message) {
-        return MessageCodec.uniqueKeyOf("feed-" + reader + '-' + message + '-' + broker.name());
+    private String keyOf(String reader, long position) {
+        return MessageCodec.uniqueKeyOf(DispatchKeys.byPosition(reader, position, "", broker.name()));
     }
 
     /** A copy is at the broker of its MQTT topic, which is often that of the original. */
@@ -90,7 +78,7 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
     }
 
     private CompletionStage<Optional<Found>> inEarlierReference(String reader) {
-        int earlier = (int) (stored.getQueueOffset() % BLOCK_SIZE);
+        int earlier = (int) (stored.getQueueOffset() % DispatchKeys.BLOCK_SIZE);
         if (earlier == 0) {
             return none();
         }
@@ -106,7 +94,7 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
             return none();
         }
         int last = positions.size() - 1;
-        return read(broker, keyOf(reader, Long.toString(positions.get(last))))
+        return read(broker, keyOf(reader, positions.get(last)))
                 .thenCompose(added -> added.isPresent() && Reference.sizeOf(added.get()) > 0
                         ? CompletableFuture.completedStage(seenThrough(broker, added.get()))
                         : inLastReference(reader, positions.subList(0, last)));
