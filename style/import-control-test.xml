@@ -94,6 +94,7 @@
     <allow pkg="com.hivemq.client"/>
     <allow pkg="org.eclipse.paho"/>
     <allow pkg="org.eclipse.tahu"/>
+    <allow pkg="com.sun.net.httpserver"/>
 
     <!-- The examples for containers are read as they are meant. -->
     <subpackage name="config">

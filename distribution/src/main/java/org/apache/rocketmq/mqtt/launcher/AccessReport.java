@@ -160,6 +160,15 @@ record AccessReport(
         return rules(own.listing(), line -> line == decisive).findFirst().orElse(null);
     }
 
+    @Override
+    public @Nullable Rule replayRuleFor(Person client, TopicFilter filter, Qos qos) {
+        if (!(authorizer instanceof RuleAuthorizer own)) {
+            return null;
+        }
+        int decisive = own.lineForReplay(client, filter, qos);
+        return rules(own.listing(), line -> line == decisive).findFirst().orElse(null);
+    }
+
     Stream<GatewayReport.Warning> warnings() {
         Instant soon = Instant.now().plus(EXPIRES_SOON);
         Stream<GatewayReport.Warning> ofCertificates = files().map(

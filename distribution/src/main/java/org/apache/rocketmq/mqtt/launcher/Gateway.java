@@ -60,6 +60,7 @@ public final class Gateway implements Launch.Part {
             GatewayState state = context.getBean(GatewayState.class);
             MqttServer server = context.getBean(MqttServer.class);
             state.servesClients(server.clients(), server.subscriptions());
+            context.getBean(DeviceFeatures.class).serve(server);
             state.serve(gateway.urls());
             return gateway;
         } catch (RuntimeException e) {

@@ -59,6 +59,7 @@ import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.event.FigureSource;
+import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -188,9 +189,12 @@ class GatewayBeans {
             ThreadScheduler scheduler,
             PauseDetector stalls,
             Traces traces,
+            Metadata metadata,
             Meters meters) {
-        DataServer.Metadata metadata = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
-        DataServer server = new DataServer(settings.store(), metadata, scheduler, stalls, traces, meters);
+        DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
+        DataServer server = new DataServer(settings.store(), stored, scheduler, stalls, traces, meters);
+        server.openReceipts(
+                metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
         server.eventLoops().use(clientLoops.group(), SocketIo.CHANNEL);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
@@ -254,6 +258,34 @@ class GatewayBeans {
                 stalls,
                 ClientEventListeners.of(new TracedEvents(traces), history.before(clientEvents)),
                 traces);
+    }
+
+    @Bean(destroyMethod = "close")
+    DeviceFeatures deviceFeatures(
+            Settings settings,
+            Metadata metadata,
+            DataServer dataServer,
+            MessageStore messageStore,
+            RetainedStore retainedStore,
+            RouteTable routeTable,
+            Bookmarks bookmarks,
+            Gateways gateways,
+            PauseDetector stalls,
+            ThreadScheduler scheduler,
+            Meters meters) {
+        return new DeviceFeatures(
+                settings.devices(),
+                new DeviceFeatures.Parts(
+                        metadata,
+                        dataServer,
+                        messageStore,
+                        retainedStore,
+                        routeTable,
+                        bookmarks,
+                        gateways,
+                        stalls,
+                        scheduler,
+                        meters));
     }
 
     @Bean
@@ -378,6 +410,7 @@ class GatewayBeans {
             History history,
             Traces traces,
             Traffic traffic,
+            DeviceFeatures deviceFeatures,
             ThreadScheduler scheduler) {
         Map<String, Caller> callers = new HashMap<>();
         if (!settings.admin().token().isEmpty()) { // monitoring systems have it
@@ -419,7 +452,8 @@ class GatewayBeans {
                                 traffic.topics(),
                                 selfReport.system(),
                                 selfReport.access(),
-                                folder.resolve("charts"))),
+                                folder.resolve("charts")),
+                        deviceFeatures.forApi()),
                 new Access(
                         tokens,
                         bans,
@@ -446,9 +480,15 @@ class GatewayBeans {
             Nodes nodes,
             GatewayState stage,
             Traffic traffic,
+            DeviceFeatures deviceFeatures,
             WarmUp warmUp) {
         warmUp.await();
-        MqttServer server = new MqttServer(settings.connect(), ports, clientLoops);
+        MqttServer server = new MqttServer(
+                settings.connect(),
+                ports,
+                clientLoops,
+                deviceFeatures.ports(),
+                settings.devices().autoSubscriptions());
         server.observe(traffic);
         stage.guardedBy(server::guardStatus);
         stage.servesGroups(server::groupStatus);

@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.api;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -13,9 +15,15 @@ import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
@@ -53,7 +61,8 @@ public record ApiPorts(
         Messages messages,
         History history,
         Traces traces,
-        Insight insight) {
+        Insight insight,
+        Devices devices) {
 
     /** @deprecated use the constructor with all ports */
     @Deprecated
@@ -91,7 +100,35 @@ public record ApiPorts(
                         new TopicActivity(System::currentTimeMillis),
                         MissingPorts.of(SystemSource.class),
                         MissingPorts.of(AccessSource.class),
-                        Path.of("charts")));
+                        Path.of("charts")),
+                Devices.missing());
+    }
+
+    /**
+     * What the API needs for delayed messages, receipts, replays, forwards and the subscriptions of clients.
+     *
+     * @param publishedReceipts finds those of a message id, as JSON
+     * @param forwarding fails while the gateway starts
+     * @param subscriptions the same
+     */
+    public record Devices(
+            DevicePorts ports,
+            Timetable delayed,
+            Timetable receipts,
+            Function<String, CompletionStage<List<String>>> publishedReceipts,
+            StoredForwards forwards,
+            Supplier<Forwarding> forwarding,
+            Supplier<ServerSubscriptions> subscriptions) {
+        public static Devices missing() {
+            return new Devices(
+                    DevicePorts.NONE,
+                    MissingPorts.of(Timetable.class),
+                    MissingPorts.of(Timetable.class),
+                    id -> CompletableFuture.completedStage(List.of()),
+                    new StoredForwards(MissingPorts.of(Bookmarks.class)),
+                    () -> MissingPorts.of(Forwarding.class),
+                    () -> MissingPorts.of(ServerSubscriptions.class));
+        }
     }
 
     /**

@@ -21,10 +21,13 @@ import org.apache.rocketmq.mqtt.api.resource.ChartResource;
 import org.apache.rocketmq.mqtt.api.resource.ClientList;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource;
+import org.apache.rocketmq.mqtt.api.resource.ClientSubscriptionResource;
 import org.apache.rocketmq.mqtt.api.resource.Contract;
 import org.apache.rocketmq.mqtt.api.resource.DeadLetterResource;
+import org.apache.rocketmq.mqtt.api.resource.DelayedResource;
 import org.apache.rocketmq.mqtt.api.resource.DeliveryResource;
 import org.apache.rocketmq.mqtt.api.resource.DiagnosisResource;
+import org.apache.rocketmq.mqtt.api.resource.ForwardResource;
 import org.apache.rocketmq.mqtt.api.resource.GroupResource;
 import org.apache.rocketmq.mqtt.api.resource.Groups;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource;
@@ -36,8 +39,11 @@ import org.apache.rocketmq.mqtt.api.resource.PositionResource;
 import org.apache.rocketmq.mqtt.api.resource.PublishChecks;
 import org.apache.rocketmq.mqtt.api.resource.PublishRateResource;
 import org.apache.rocketmq.mqtt.api.resource.PublishResource;
+import org.apache.rocketmq.mqtt.api.resource.PublishWaits;
 import org.apache.rocketmq.mqtt.api.resource.Publisher;
+import org.apache.rocketmq.mqtt.api.resource.ReceiptResource;
 import org.apache.rocketmq.mqtt.api.resource.RefusalResource;
+import org.apache.rocketmq.mqtt.api.resource.ReplayResource;
 import org.apache.rocketmq.mqtt.api.resource.RetainedResource;
 import org.apache.rocketmq.mqtt.api.resource.RuleResource;
 import org.apache.rocketmq.mqtt.api.resource.SessionChanges;
@@ -49,6 +55,7 @@ import org.apache.rocketmq.mqtt.api.resource.Texts;
 import org.apache.rocketmq.mqtt.api.resource.TopicResource;
 import org.apache.rocketmq.mqtt.api.resource.TraceResource;
 import org.apache.rocketmq.mqtt.api.resource.UserResource;
+import org.apache.rocketmq.mqtt.api.subscription.Waits;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 
 /** Creates all resources, some of which share their questions to other gateways. */
@@ -87,6 +94,7 @@ final class Resources {
         addCluster(charts);
         addClients();
         addMessages(ports.messages());
+        addDevices(ports.devices());
         addAccess(access);
         return Contract.withParameters(routes);
     }
@@ -117,10 +125,19 @@ final class Resources {
     private void addMessages(ApiPorts.Messages messages) {
         ApiPorts.Insight insight = ports.insight();
         Publisher publisher = new Publisher(
-                PublishStore.forBackends(messages.store(), messages.retained()), messages.archive(), insight.topics());
+                PublishStore.forBackends(
+                        messages.store(), messages.retained(), ports.devices().ports()),
+                messages.archive(),
+                insight.topics(),
+                ports.devices().delayed());
+        PublishWaits waits = new PublishWaits(
+                publisher,
+                checks,
+                new Waits(messages.routes(), ports.queues()),
+                ports.devices().publishedReceipts());
         TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained(), calls);
         MessageResource stored = new MessageResource(messages.archive(), messages.routes(), operations, groups);
-        routes.addAll(new PublishResource(publisher, checks, messages.directTopic()).routes());
+        routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic()).routes());
         routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
         routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery()).routes());
@@ -132,6 +149,14 @@ final class Resources {
         routes.addAll(
                 new DeliveryResource(stored, clients, new Diagnosis(ports.queues(), ports.storedQueues(), evidence))
                         .routes());
+    }
+
+    private void addDevices(ApiPorts.Devices devices) {
+        routes.addAll(new DelayedResource(devices.delayed(), checks).routes());
+        routes.addAll(new ReceiptResource(devices.receipts(), devices.publishedReceipts()).routes());
+        routes.addAll(new ReplayResource(devices.ports().replays(), calls).routes());
+        routes.addAll(new ClientSubscriptionResource(clients, checks, devices.subscriptions(), calls).routes());
+        routes.addAll(new ForwardResource(devices.forwards(), devices.forwarding(), clients, checks, calls).routes());
     }
 
     private void addAccess(Access access) {

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.jspecify.annotations.Nullable;
 
 /** One listener, two rules and users in memory. Each user may publish below its name. */
 final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
@@ -84,5 +85,10 @@ final class FakeAccess implements AccessSource, AccessSource.Users, Authorizer {
     @Override
     public boolean delete(String name) {
         return hashes.remove(name) != null;
+    }
+
+    @Override
+    public @Nullable Rule replayRuleFor(Person client, TopicFilter filter, Qos qos) {
+        return null;
     }
 }

@@ -155,7 +155,8 @@ final class TestGateway implements AutoCloseable {
                         topic -> topic.split("/", -1).length > MAX_LEVELS ? "fewer levels" : null),
                 history,
                 traces,
-                new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts));
+                new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts),
+                ApiPorts.Devices.missing());
     }
 
     /** Reports connections of a client that all ended for the same reason. */

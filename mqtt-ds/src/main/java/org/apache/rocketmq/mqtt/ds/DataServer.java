@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -58,6 +60,7 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
+import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageFinder;
 import org.apache.rocketmq.mqtt.ds.inspect.MessageHistory;
 import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
@@ -70,6 +73,8 @@ import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.read.SubscribedQueues;
+import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
+import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.LmqMessageStore;
 import org.apache.rocketmq.mqtt.ds.send.LmqRetryStore;
 import org.apache.rocketmq.mqtt.ds.send.SendSettings;
@@ -88,6 +93,8 @@ public final class DataServer implements AutoCloseable {
     private final Bookmarks bookmarks;
     private final Cluster cluster;
     private final ParentTopics parents;
+    private final QueueDirectory queues;
+    private final Meters meters;
     private final TopicDirectory topics;
     private final BrokerHealth health;
     private final BucketUse buckets;
@@ -102,6 +109,7 @@ public final class DataServer implements AutoCloseable {
     private final MissedMessageSweep sweep;
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
+    private @Nullable ReceiptDesk receipts;
 
     /**
      * The metadata that the data server needs.
@@ -160,6 +168,7 @@ public final class DataServer implements AutoCloseable {
             Meters meters) {
         this.settings = settings;
         this.scheduler = scheduler;
+        this.meters = meters;
         this.routes = metadata.routes();
         this.gateways = metadata.gateways();
         this.bookmarks = metadata.bookmarks();
@@ -180,7 +189,7 @@ public final class DataServer implements AutoCloseable {
                 settings.defaultParentTopic(),
                 Set.copyOf(ownTopics()),
                 meters);
-        QueueDirectory queues = new QueueDirectory(routes, settings.hasPrivateP2p());
+        queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
         buckets = new BucketUse(
                 bookmarks, () -> gateways.nodes().allSupport(Feature.BUCKETS), scheduler, System::nanoTime);
@@ -372,6 +381,31 @@ public final class DataServer implements AutoCloseable {
 
     public LightQueues queues() {
         return subscribedQueues;
+    }
+
+    /** To be called once, before {@link #start}: from then on, messages of backend services get receipts too. */
+    public void openReceipts(Timetable timetable, ReceiptDesk.Settings wanted) {
+        ReceiptDesk desk = new ReceiptDesk(
+                timetable, wanted, queues, archive()::idOf, gateways.nodes().self(), meters);
+        backend.receipts().use(desk::expectAccepted);
+        receipts = desk;
+    }
+
+    /** Empty unless they were {@linkplain #openReceipts opened}. */
+    public Optional<ReceiptDesk> receipts() {
+        return Optional.ofNullable(receipts);
+    }
+
+    /** The caller closes them. */
+    public LogReplays openReplays(ReplaySettings wanted) {
+        return new LogReplays(
+                cluster,
+                parents,
+                settings.hasPrivateP2p(),
+                () -> gateways.nodes().allSupport(Feature.TIMETABLES),
+                wanted,
+                scheduler,
+                meters);
     }
 
     public EventPublisher.Stores eventStores() {

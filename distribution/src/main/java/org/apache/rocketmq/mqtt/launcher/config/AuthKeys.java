@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.launcher.config;
 import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
 
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -143,19 +142,9 @@ final class AuthKeys {
 
     static Syntax<Optional<URI>> url(String expectation, Predicate<URI> condition) {
         return new Syntax<>(expectation, text -> {
-            Optional<URI> url = parse(text).filter(condition);
+            Optional<URI> url = Urls.parse(text).filter(condition);
             return text.isEmpty() || url.isPresent() ? Optional.of(url) : Optional.empty();
         });
-    }
-
-    private static Optional<URI> parse(String text) {
-        try {
-            URI url = new URI(text);
-            boolean isWeb = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-            return Optional.of(url).filter(u -> isWeb && Urls.hostOf(u) != null && u.getUserInfo() == null);
-        } catch (URISyntaxException e) {
-            return Optional.empty();
-        }
     }
 
     /** Whether the connection is encrypted or stays on this host. */

@@ -5,6 +5,7 @@ import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
 
 import java.net.URI;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
 
 /** What gateways publish about their clients and themselves. */
 final class EventKeys {
@@ -16,7 +17,7 @@ final class EventKeys {
                     "Whether a RocketMQ topic records when clients connect, disconnect and subscribe, and dead letters; "
                             + "each event is a small message.");
     static final Key<String> CLIENT_EVENTS_TOPIC = EVENTS.key("clientEventsTopic", "MQTT_CLIENT_EVENTS", Syntax.topic())
-            .describe("RocketMQ topic for these events; devices cannot use it.");
+            .describe("RocketMQ topic for these events, and for receipts; devices cannot use it.");
     static final Key<Boolean> STATISTICS = EVENTS.key("statistics", "true", Syntax.flag())
             .describe("Whether clients can subscribe to figures of the cluster below `$SYS/broker/`.");
     static final Key<Optional<URI>> WEBHOOK_URL = EVENTS.key(
@@ -31,16 +32,10 @@ final class EventKeys {
             .describe("Whether events wait until that server has permitted them, see docs/events.md.");
 
     private static Syntax<String> token() {
-        return new Syntax<>(
-                "printable ASCII without blanks", text -> Optional.of(text).filter(token -> token.matches("[!-~]*")));
+        return new Syntax<>(WebhookSecrets.TOKEN, text -> Optional.of(text).filter(WebhookSecrets::isToken));
     }
 
     private static Syntax<String> secret() {
-        String key = "whsec_(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?";
-        return new Syntax<>(
-                "at least 16 characters; after whsec_ only Base64",
-                text -> Optional.of(text)
-                        .filter(secret -> secret.isEmpty()
-                                || (secret.length() >= 16 && (!secret.startsWith("whsec_") || secret.matches(key)))));
+        return new Syntax<>(WebhookSecrets.SECRET, text -> Optional.of(text).filter(WebhookSecrets::isSecret));
     }
 }

@@ -26,6 +26,7 @@ final class Keys {
             LimitKeys.CONNECTIONS,
             LimitKeys.OVERLOAD,
             EventKeys.EVENTS,
+            DeviceKeys.DEVICES,
             RocketMqKeys.TOPICS,
             RocketMqKeys.STORAGE,
             RocketMqKeys.TLS,

@@ -58,6 +58,7 @@ public record Settings(
         Optional<String> extension,
         List<String> warnings,
         List<String> hostWarnings,
+        DeviceSettings devices,
         EffectiveSettings effective) {
 
     /** Without the list of keys and values that the REST API shows. */
@@ -95,6 +96,7 @@ public record Settings(
                 extension,
                 warnings,
                 hostWarnings,
+                DeviceSettings.defaults(),
                 EffectiveSettings.UNKNOWN);
     }
 
@@ -151,6 +153,7 @@ public record Settings(
         List<Listener> listeners = ListenerSettings.of(checked);
         SecretFiles.check(checked, privateKeys(listeners));
         AclChoice acl = AclChoice.of(checked);
+        DeviceSettings devices = DeviceSettings.of(checked);
         int packetSize = checked.get(LimitKeys.MAX_PACKET_SIZE);
         if (packetSize > StoreSettings.LARGEST_MESSAGE) {
             checked.warn(checked.where(LimitKeys.MAX_PACKET_SIZE) + ": " + packetSize + " (expected: at most "
@@ -176,6 +179,7 @@ public record Settings(
                 checked.find(ClusterKeys.EXTENSION),
                 checked.warnings(),
                 hostWarnings(checked, environment),
+                devices,
                 EffectiveSettings.of(checked));
     }
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.report;
 import java.time.Instant;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,10 @@ public interface AccessSource {
      */
     @Nullable
     Rule ruleFor(Person client, boolean isSubscription, String topic, Qos qos, boolean retain);
+
+    /** The same for the replay of a filter to which the client may subscribe. */
+    @Nullable
+    Rule replayRuleFor(Person client, TopicFilter filter, Qos qos);
 
     /** Null if clients do not authenticate by a file of users. */
     @Nullable

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -59,7 +60,9 @@ public record Backlog(LightQueues queues, StoredQueues stored) {
     }
 
     private static Subscription subscription(TopicFilter filter, SessionState session, Waiting waiting) {
-        boolean isKnown = !filter.isShared() && (waiting.isComplete() || waiting.messages() > 0);
+        boolean isKnown = !filter.isShared()
+                && !ReplayFilter.isOne(filter.value())
+                && (waiting.isComplete() || waiting.messages() > 0);
         return new Subscription(
                 filter.value(),
                 session.subscriptions().getOrDefault(filter, Qos.AT_MOST_ONCE).level(),

@@ -11,6 +11,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -51,6 +52,7 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
         return clients.directory()
                 .list(all, request.query("after"), Math.min(MAX_LISTED, request.limit()))
                 .thenCompose(page -> groups.describe(page.entries().stream()
+                                .filter(entry -> !Forward.isSession(entry.client()))
                                 .map(entry -> entry.client().value())
                                 .toList())
                         .thenApply(items -> new GroupPage(items, page.next())));

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,28 @@ final class MessageProperties {
                 topic == null ? null : Request.parse("responseTopic", topic, TopicName::new, "a topic"),
                 data,
                 others.userProperties());
+    }
+
+    /**
+     * Asks for receipts, unless the message does so already.
+     *
+     * @param reference null: it does not ask
+     */
+    static Message withReceipt(Message message, @Nullable String reference) {
+        if (ReceiptRequest.referenceOf(reference) == null
+                || reference == null
+                || ReceiptRequest.referenceIn(message.properties()) != null) {
+            return message;
+        }
+        check("receipt", reference);
+        if (reference.length() > ReceiptRequest.MAX_REFERENCE) {
+            throw ApiException.invalidText(
+                    "receipt", reference, "at most " + ReceiptRequest.MAX_REFERENCE + " characters");
+        }
+        List<UserProperty> all = new ArrayList<>(message.properties().userProperties());
+        all.removeIf(each -> each.name().equals(ReceiptRequest.PROPERTY));
+        all.add(new UserProperty(ReceiptRequest.PROPERTY, reference));
+        return message.with(message.properties().withUserProperties(all));
     }
 
     /** Control characters would change other properties of the RocketMQ message. */

@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.Objects;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +35,11 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
 
     /** @throws ApiException if the caller may not publish the message */
     void check(Message message, Request request) {
-        String topic = message.topic().value();
+        String fault = SpecialTopics.faultOf(message.topic());
+        if (fault != null) {
+            throw new ApiException(ApiException.Code.INVALID_REQUEST, "topic: " + fault);
+        }
+        String topic = DelayedTopic.targetOf(message.topic()).value();
         String expected = exceededLimits(topic);
         if (expected != null) {
             throw ApiException.invalidText("topic", topic, expected);
@@ -44,13 +55,46 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
     /** For a deletion, which must also be possible where nothing may be published any more. */
     void checkRules(Message message, Request request) {
         Caller caller = request.caller();
-        Person person = new Person(new ClientId("$api/" + caller.name()), caller.name(), request.address());
+        TopicName topic = DelayedTopic.targetOf(message.topic());
         if (caller.role() != Role.ADMIN
-                && !authorizer.mayPublish(person, message.topic(), message.qos(), message.retain())) {
+                && !authorizer.mayPublish(personOf(request), topic, message.qos(), message.retain())) {
             throw new ApiException(
                     ApiException.Code.FORBIDDEN,
-                    "topic: " + message.topic() + " (expected: one to which an access rule lets user=" + caller.name()
+                    "topic: " + topic + " (expected: one to which an access rule lets user=" + caller.name()
                             + " publish)");
         }
+    }
+
+    private static Person personOf(Request request) {
+        String name = request.caller().name();
+        return new Person(new ClientId("$api/" + name), name, request.address());
+    }
+
+    /** For the topic on which a caller waits for an answer. */
+    void checkSubscription(TopicFilter filter, Request request) {
+        TopicFilter unused = validFilter("responseTopic", filter.value());
+        if (request.caller().role() != Role.ADMIN
+                && !authorizer.maySubscribe(personOf(request), filter, Qos.AT_MOST_ONCE)) {
+            throw new ApiException(
+                    ApiException.Code.FORBIDDEN,
+                    "responseTopic: " + filter + " (expected: one to which an access rule lets user="
+                            + request.caller().name() + " subscribe)");
+        }
+    }
+
+    /** @throws ApiException unless clients could subscribe to the filter, if the rules allow it */
+    TopicFilter validFilter(String name, String text) {
+        TopicFilter filter = Request.parse(name, text, TopicFilter::new, "a topic filter");
+        String fault = SpecialTopics.faultOfSubscription(filter, null);
+        if (fault != null) {
+            throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + fault);
+        }
+        ReplayFilter replay = ReplayFilter.of(filter);
+        String expected = exceededLimits(
+                (replay == null ? Objects.requireNonNull(filter.withoutGroup()) : replay.topics()).value());
+        if (expected != null) {
+            throw ApiException.invalidText(name, text, expected);
+        }
+        return filter;
     }
 }

@@ -8,6 +8,7 @@ import com.google.gson.JsonPrimitive;
 import java.util.List;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -35,7 +36,9 @@ record PublishRequest(
         @Nullable String responseTopic,
         @Nullable String correlationData,
         @Nullable String correlationEncoding,
-        @Nullable List<@Nullable UserProperty> userProperties) {
+        @Nullable List<@Nullable UserProperty> userProperties,
+        @Nullable Long delaySeconds,
+        @Nullable String receipt) {
 
     private static final String JSON = "application/json";
     private static final long MAX_EXPIRY_SECONDS = 0xFFFF_FFFFL;
@@ -45,8 +48,8 @@ record PublishRequest(
      * @throws ApiException with the value that is not valid
      */
     Message message(String directTopic, long nowMillis) {
-        return new Message(
-                        topicName(directTopic),
+        Message message = new Message(
+                        delayed(topicName(directTopic), delaySeconds),
                         content(),
                         qos == null ? Qos.AT_LEAST_ONCE : qos(qos),
                         retain != null && retain,
@@ -59,6 +62,17 @@ record PublishRequest(
                         responseTopic,
                         correlationData,
                         correlationEncoding));
+        return MessageProperties.withReceipt(message, receipt);
+    }
+
+    /** @param seconds null: no delay */
+    static TopicName delayed(TopicName topic, @Nullable Long seconds) {
+        if (seconds != null && (seconds < 0 || seconds > DelayedTopic.LONGEST_SECONDS)) {
+            throw ApiException.invalid("delaySeconds", seconds, "0.." + DelayedTopic.LONGEST_SECONDS);
+        }
+        return seconds == null
+                ? topic
+                : Request.parse("topic", DelayedTopic.PREFIX + seconds + '/' + topic, TopicName::new, "a topic");
     }
 
     private boolean isJson() {

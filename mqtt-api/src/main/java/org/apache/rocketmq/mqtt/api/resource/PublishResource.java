@@ -23,7 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
-public record PublishResource(Publisher publisher, PublishChecks checks, String directTopic) {
+public record PublishResource(Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -51,17 +51,24 @@ public record PublishResource(Publisher publisher, PublishChecks checks, String 
         return key;
     }
 
-    private CompletionStage<Published> publish(Request request) {
+    private CompletionStage<?> publish(Request request) {
         String topic = request.query("topic");
         Message message = topic == null ? inJson(request) : raw(topic, request);
         checks.check(message, request);
-        String key = key(request);
-        return publisher.publish(message, request.caller(), key == null ? null : "\0" + key); // not one of a bulk
+        String given = key(request);
+        String key = given == null ? null : "\0" + given; // not one of a bulk
+        String wait = request.query("wait");
+        if (wait == null && request.query("timeoutSeconds") != null) {
+            throw ApiException.invalid("wait", "missing", "receipt or answer, because of timeoutSeconds");
+        }
+        return wait == null
+                ? publisher.publish(message, request.caller(), key)
+                : waits.publish(wait, message, key, request);
     }
 
     /** The body has everything. */
     private Message inJson(Request request) {
-        for (String name : List.of("qos", "retain", "responseTopic", "correlationData")) {
+        for (String name : List.of("qos", "retain", "responseTopic", "correlationData", "delaySeconds", "receipt")) {
             String value = request.query(name);
             if (value != null) {
                 throw ApiException.invalid(name, value, "the parameter topic too, or this one in the JSON body");
@@ -73,8 +80,11 @@ public record PublishResource(Publisher publisher, PublishChecks checks, String 
     /** The body is the payload, and the query has everything else. */
     private static Message raw(String topic, Request request) {
         String qos = request.query("qos");
-        return new Message(
-                        Request.parse("topic", topic, TopicName::new, "a topic"),
+        String delay = request.query("delaySeconds");
+        Message message = new Message(
+                        PublishRequest.delayed(
+                                Request.parse("topic", topic, TopicName::new, "a topic"),
+                                delay == null ? null : Request.parse("delaySeconds", delay, Long::valueOf, "seconds")),
                         Payload.of(request.body()),
                         PublishRequest.qos(qos == null ? 1 : Request.parse("qos", qos, Integer::valueOf, "0, 1 or 2")),
                         request.flag("retain", false),
@@ -84,6 +94,7 @@ public record PublishResource(Publisher publisher, PublishChecks checks, String 
                         request.query("responseTopic"),
                         request.query("correlationData"),
                         null));
+        return MessageProperties.withReceipt(message, request.query("receipt"));
     }
 
     /** Messages to one topic are stored in their order. One that fails does not affect the others. */

@@ -5,28 +5,35 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
-import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores messages of the API.  Safe for any thread.
+ * Stores messages of the API. Safe for any thread.
  */
 public final class Publisher {
 
     private final PublishStore store;
     private final MessageArchive archive;
     private final TopicActivity activity;
+    private final Timetable delayed;
     private final RecentKeys recent = new RecentKeys();
 
     /** @param id finds the message */
     record Published(String id, String topic) {}
+
+    /** A message whose id is known before it is stored. */
+    record Planned(Published published, Supplier<CompletionStage<Published>> start) {}
 
     /** A request cannot be withdrawn. The store asks for permission unless it has found a message with the key. */
     private record RequestAttempt(String key, boolean mayBeStored, long receivedAt, AtomicBoolean isNew)
@@ -51,7 +58,8 @@ public final class Publisher {
         public void finished() {}
     }
 
-    public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity) {
+    public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity, Timetable delayed) {
+        this.delayed = delayed;
         this.store = store;
         this.archive = archive;
         this.activity = activity;
@@ -64,33 +72,52 @@ public final class Publisher {
      * @return fails with {@link ApiException.Code#KEY_REUSED} if the key has stored another message for the topic
      */
     CompletionStage<Published> publish(Message message, Caller caller, @Nullable String key) {
+        return plan(message, caller, key).start.get();
+    }
+
+    /** The same in two steps. */
+    Planned plan(Message message, Caller caller, @Nullable String key) {
         if (key == null) {
             String random = "api-" + UUID.randomUUID();
-            return store(message, new RequestAttempt(random, false)).thenApply(done -> published(message, random));
+            Published published = published(message, random);
+            return new Planned(
+                    published,
+                    () -> store(message, new RequestAttempt(random, false)).thenApply(done -> published));
         }
         String unique = String.join("\0", "api", caller.name(), message.topic().value(), key);
         Fingerprint wanted = Fingerprint.of(message);
-        return recent.publish(unique, wanted, () -> storeOnce(message, unique, wanted));
+        return new Planned(
+                published(message, unique),
+                () -> recent.publish(unique, wanted, () -> storeOnce(message, unique, wanted)));
     }
 
     private Published published(Message message, String key) {
-        return new Published(archive.idOf(message.topic(), key), message.topic().value());
+        TopicName topic = DelayedTopic.targetOf(message.topic());
+        return new Published(archive.idOf(topic, key), topic.value());
     }
 
     private CompletionStage<Void> store(Message message, RequestAttempt attempt) {
-        activity.add(message.topic(), null);
+        activity.add(DelayedTopic.targetOf(message.topic()), null);
         return store.store(message, new Origin.Backend(System.currentTimeMillis(), false), attempt);
     }
 
     /** Does not retain a message again that is stored: a later one may have replaced it since. */
     private CompletionStage<Published> storeOnce(Message message, String key, Fingerprint wanted) {
         Published published = published(message, key);
+        if (DelayedTopic.isOne(message.topic())) {
+            return delayed.find(published.id())
+                    .thenCompose(waiting -> waiting.isPresent()
+                            ? CompletableFuture.completedStage(
+                                    requireSame(waiting.get().message(), key, wanted, published))
+                            : appendOnce(message, key, wanted));
+        }
         if (!message.retain()) {
             return appendOnce(message, key, wanted);
         }
         return archive.find(published.id())
                 .thenCompose(found -> found.isPresent()
-                        ? CompletableFuture.completedStage(requireSame(found.get(), key, wanted, published))
+                        ? CompletableFuture.completedStage(
+                                requireSame(found.get().message(), key, wanted, published))
                         : appendOnce(message, key, wanted));
     }
 
@@ -101,12 +128,13 @@ public final class Publisher {
                 .thenCompose(done -> attempt.isNew.get()
                         ? CompletableFuture.completedStage(published)
                         : archive.find(published.id())
-                                .thenApply(found -> found.map(stored -> requireSame(stored, key, wanted, published))
+                                .thenApply(found -> found.map(
+                                                stored -> requireSame(stored.message(), key, wanted, published))
                                         .orElse(published))); // a broker without an index of keys cannot find it
     }
 
-    private static Published requireSame(Found stored, String key, Fingerprint wanted, Published published) {
-        if (!Fingerprint.of(stored.message()).equals(wanted)) {
+    private static Published requireSame(Message stored, String key, Fingerprint wanted, Published published) {
+        if (!Fingerprint.of(stored).equals(wanted)) {
             throw RecentKeys.reused(key);
         }
         return published;

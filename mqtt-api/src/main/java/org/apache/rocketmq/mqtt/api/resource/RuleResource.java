@@ -14,6 +14,9 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rule;
 import org.apache.rocketmq.mqtt.api.report.AccessSource.Rules;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -145,9 +148,10 @@ public final class RuleResource {
                         retain)));
     }
 
-    /** The rules see a shared subscription without its group. */
+    /** The rules see a shared subscription without its group, and a replay without its start. */
     private static TopicFilter filterOf(String text) {
-        TopicFilter topics = new TopicFilter(text).withoutGroup();
+        ReplayFilter replay = ReplayFilter.of(new TopicFilter(text));
+        TopicFilter topics = replay == null ? new TopicFilter(text).withoutGroup() : replay.topics();
         if (topics == null) {
             throw new IllegalArgumentException(text + " (expected: $share/NAME/FILTER)");
         }
@@ -172,7 +176,15 @@ public final class RuleResource {
     private Decision decide(Question question) {
         String self = calls.nodes().self();
         boolean isSubscription = question.action.equals(SUBSCRIBE);
-        String topic = isSubscription ? filterOf(question.topic).value() : question.topic;
+        String fault = isSubscription
+                ? SpecialTopics.faultOfSubscription(new TopicFilter(question.topic), null)
+                : SpecialTopics.faultOf(new TopicName(question.topic));
+        if (fault != null) {
+            return new Decision(self, false, "reserved", "Denied: " + fault + ".", null);
+        }
+        String topic = isSubscription
+                ? filterOf(question.topic).value()
+                : DelayedTopic.targetOf(new TopicName(question.topic)).value();
         String limits = checks.exceededLimits(topic);
         if (limits != null) {
             return new Decision(self, false, "limit", "Denied: the topic may have " + limits + ".", null);
@@ -192,7 +204,23 @@ public final class RuleResource {
             String text = "Denied: only a rule with topic=" + SystemTopics.CLIENTS + "... allows it.";
             return new Decision(self, false, "reserved", text, null);
         }
+        if (isAllowed && isSubscription && ReplayFilter.isOne(question.topic)) {
+            return ofReplay(person, new TopicFilter(topic), qos);
+        }
         return explained(isAllowed, source.ruleFor(person, isSubscription, topic, qos, question.retain));
+    }
+
+    private Decision ofReplay(Person person, TopicFilter topics, Qos qos) {
+        Rule rule = source.replayRuleFor(person, topics, qos);
+        boolean isAllowed = checks.authorizer().mayReplay(person, topics, qos);
+        return rule == null && !source.rules().kind().equals("plugin")
+                ? new Decision(
+                        calls.nodes().self(),
+                        false,
+                        "reserved",
+                        "Denied: only a rule with allow replay allows it.",
+                        null)
+                : explained(isAllowed, rule);
     }
 
     private boolean isAllowed(Person person, boolean isSubscription, String topic, Qos qos, boolean retain) {

@@ -1,52 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.subscription;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import org.apache.rocketmq.mqtt.common.model.MessageWindow;
-import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
-import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
-import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 
-/**
- * Receives the new messages of a topic filter without a session. Reads only what this gateway has in memory, so that it
- * never delays subscribers; what is not there any more is counted. Safe for any thread.
- */
-public final class LiveSubscription implements QueueListener, AutoCloseable {
-
-    private final TopicFilter filter;
-    private final RouteTable routes;
-    private final StartPoint from;
-    private final ReceivedMessages received;
-    private final Map<String, Position> positionByBroker = new HashMap<>(); // guarded by this
-    private final Interest interest;
-    private boolean isClosed; // guarded by this
-
-    /**
-     * Where to continue.
-     *
-     * @param mark commit log offset, which stays valid in a new generation
-     */
-    private record Position(long generation, long offset, long mark) {}
-
-    private LiveSubscription(
-            TopicFilter filter, RouteTable routes, LightQueues queues, StartPoint from, ReceivedMessages received) {
-        this.filter = filter;
-        this.routes = routes;
-        this.from = from;
-        this.received = received;
-        // The listener needs little time, and must not depend on a thread pool that refuses tasks.
-        this.interest = queues.watch(queues.queueOf(filter), from, this, Runnable::run);
-    }
-
+/** A subscription of the console, which keeps the latest messages until they are fetched. Safe for any thread. */
+public record LiveSubscription(TopicFilter filter, ReceivedMessages received, FilterWatch watch)
+        implements AutoCloseable {
     /**
      * Completes when all new messages are received.
      *
@@ -54,55 +17,13 @@ public final class LiveSubscription implements QueueListener, AutoCloseable {
      */
     public static CompletionStage<LiveSubscription> open(
             TopicFilter filter, RouteTable routes, LightQueues queues, LongSupplier clock) {
-        return routes.add(filter)
-                .thenCompose(added -> queues.startPoint(filter).handle((from, fault) -> {
-                    if (fault != null) {
-                        routes.remove(filter);
-                        throw new CompletionException(fault);
-                    }
-                    return new LiveSubscription(filter, routes, queues, from, new ReceivedMessages(clock));
-                }));
-    }
-
-    public TopicFilter filter() {
-        return filter;
-    }
-
-    public ReceivedMessages received() {
-        return received;
+        ReceivedMessages received = new ReceivedMessages(clock);
+        return FilterWatch.open(filter, routes, queues, received::add, received::skip)
+                .thenApply(watch -> new LiveSubscription(filter, received, watch));
     }
 
     @Override
-    public synchronized void onNews(SharedQueue queue) {
-        MessageWindow window = queue.window();
-        Position last = positionByBroker.get(queue.broker());
-        long mark = last == null ? from.at(queue.broker()) : last.mark;
-        long next = last != null && last.generation == window.generation() ? last.offset : window.firstFrom(mark);
-        if (next < window.first()) {
-            received.skip(window.first() - next);
-            next = window.first();
-        }
-        for (; next < window.end(); next++) {
-            StoredMessage message = window.get(next);
-            if (message.isDeliverable()) {
-                received.add(message);
-            }
-            for (StoredMessage part : message.parts()) {
-                if (part.commitLogOffset() >= mark) {
-                    received.add(part);
-                }
-            }
-            mark = message.commitLogOffset() + 1;
-        }
-        positionByBroker.put(queue.broker(), new Position(window.generation(), next, mark));
-    }
-
-    @Override
-    public synchronized void close() {
-        if (!isClosed) {
-            isClosed = true;
-            interest.close();
-            routes.remove(filter);
-        }
+    public void close() {
+        watch.close();
     }
 }

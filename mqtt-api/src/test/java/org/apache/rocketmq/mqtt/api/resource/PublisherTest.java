@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.api.access.Caller;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
+import org.apache.rocketmq.mqtt.api.subscription.Waits;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -25,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.InMemoryMessageStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -50,7 +54,11 @@ final class PublisherTest {
     private final Publisher publisher = newPublisher();
 
     private Publisher newPublisher() {
-        return new Publisher(PublishStore.forBackends(rocketMq, retained), rocketMq, new TopicActivity(() -> 0));
+        return new Publisher(
+                PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE),
+                rocketMq,
+                new TopicActivity(() -> 0),
+                ApiPorts.Devices.missing().delayed());
     }
 
     private static Message message(String payload, Qos qos, boolean retain) {
@@ -106,8 +114,13 @@ final class PublisherTest {
         byte[] body = """
                 {"messages": [{"topic": "a", "payload": "1", "retain": true}, {"topic": "a", "payload": "2"},
                   {"topic": "b", "payload": "other"}, {"topic": "a", "payload": "3"}]}""".getBytes(StandardCharsets.UTF_8);
-        CompletionStage<?> answer = new PublishResource(
-                        publisher, new PublishChecks(Authorizer.OPEN, topic -> null), "direct")
+        PublishChecks checks = new PublishChecks(Authorizer.OPEN, topic -> null);
+        PublishWaits waits = new PublishWaits(
+                publisher,
+                checks,
+                new Waits(new InMemoryRoutes(), new InMemoryMessageStore(new InMemoryRoutes())),
+                id -> CompletableFuture.completedStage(List.of()));
+        CompletionStage<?> answer = new PublishResource(publisher, checks, waits, "direct")
                 .routes()
                 .get(1)
                 .handler()
@@ -134,8 +147,11 @@ final class PublisherTest {
                 return retained.find(filter, after, maxBytes);
             }
         };
-        Publisher without =
-                new Publisher(PublishStore.forBackends(rocketMq, away), rocketMq, new TopicActivity(() -> 0));
+        Publisher without = new Publisher(
+                PublishStore.forBackends(rocketMq, away, DevicePorts.NONE),
+                rocketMq,
+                new TopicActivity(() -> 0),
+                ApiPorts.Devices.missing().delayed());
 
         assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();
         assertThat(rocketMq.stored()).isEmpty();

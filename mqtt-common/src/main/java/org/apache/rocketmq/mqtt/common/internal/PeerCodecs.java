@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
@@ -37,6 +39,9 @@ public final class PeerCodecs {
     /** Gateways of earlier builds read this as {@link #PROPERTIES}. */
     private static final int PROPERTIES_WITH_FORMAT_0 = 2;
 
+    /** Added if the last user property is the {@link ReceiptRequest}. Earlier builds take it for an ordinary one. */
+    private static final int WITH_RECEIPT = 4;
+
     /** A message without its revision. */
     public static final Codec<Message> MESSAGE = Codec.record(
             Message.class,
@@ -63,23 +68,39 @@ public final class PeerCodecs {
                 TOPIC.optional(),
                 PAYLOAD.optional(),
                 listOf(Codec.record(UserProperty.class, TEXT, TEXT)),
-                Codec.implied(hasFormat0));
+                Codec.implied(hasFormat0),
+                Codec.absent(null));
     }
 
     private static void writeProperties(ByteWriter out, PublishProperties properties) {
         if (properties.equals(PublishProperties.NONE)) {
             out.u8(NO_PROPERTIES);
+            return;
+        }
+        int kind = properties.hasPayloadFormat() && !properties.isText() ? PROPERTIES_WITH_FORMAT_0 : PROPERTIES;
+        ReceiptRequest receipt = properties.receipt();
+        if (receipt == null) {
+            PRESENT.write(out.u8(kind), properties);
         } else {
-            boolean hasFormat0 = properties.hasPayloadFormat() && !properties.isText();
-            PRESENT.write(out.u8(hasFormat0 ? PROPERTIES_WITH_FORMAT_0 : PROPERTIES), properties);
+            List<UserProperty> all = new ArrayList<>(properties.userProperties());
+            all.add(new UserProperty("mqttReceiptOf", receipt.text()));
+            PRESENT.write(
+                    out.u8(kind + WITH_RECEIPT), properties.withReceipt(null).withUserProperties(all));
         }
     }
 
     private static PublishProperties readProperties(ByteReader in) {
-        return switch (in.u8()) {
-            case NO_PROPERTIES -> PublishProperties.NONE;
-            case PROPERTIES_WITH_FORMAT_0 -> PRESENT_WITH_FORMAT_0.read(in);
-            default -> PRESENT.read(in);
-        };
+        int kind = in.u8();
+        if (kind == NO_PROPERTIES) {
+            return PublishProperties.NONE;
+        }
+        PublishProperties read =
+                (kind % WITH_RECEIPT == PROPERTIES_WITH_FORMAT_0 ? PRESENT_WITH_FORMAT_0 : PRESENT).read(in);
+        int last = read.userProperties().size() - 1;
+        return kind < WITH_RECEIPT || last < 0
+                ? read
+                : read.withUserProperties(read.userProperties().subList(0, last))
+                        .withReceipt(ReceiptRequest.parse(
+                                read.userProperties().get(last).value()));
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -35,6 +37,8 @@ import org.slf4j.LoggerFactory;
  * first and then reads the retained messages. If storing fails, later subscribers see the message and present ones do
  * not, until its publisher sends it again.
  *
+ * <p>A message with a {@link DelayedTopic} comes here again at its time.
+ *
  * <p>Messages of one client keep their order, and so do messages to one topic that have no client: they wait while an
  * earlier one is being retained. The {@link MessageStore} keeps the order of the others. Safe for any thread.
  */
@@ -48,6 +52,8 @@ public final class PublishStore {
     private final MessageStore store;
     private final RetainedStore retained;
     private final PauseDetector pauses;
+    private final Delays delays;
+    private final Receipts receipts;
     private final Counter retainFailed;
     private final Counter willSuperseded;
     private final Counter falseFigures;
@@ -85,19 +91,27 @@ public final class PublishStore {
 
     /** @param hasStatistics whether gateways publish figures of the cluster */
     public PublishStore(
-            MessageStore store, RetainedStore retained, PauseDetector pauses, Meters meters, boolean hasStatistics) {
-        this(store, retained, pauses, meters::discard, hasStatistics);
+            MessageStore store,
+            RetainedStore retained,
+            DevicePorts devices,
+            PauseDetector pauses,
+            Meters meters,
+            boolean hasStatistics) {
+        this(store, retained, devices, pauses, meters::discard, hasStatistics);
     }
 
     private PublishStore(
             MessageStore store,
             RetainedStore retained,
+            DevicePorts devices,
             PauseDetector pauses,
             Function<String, Counter> discarded,
             boolean hasStatistics) {
         this.store = store;
         this.retained = retained;
         this.pauses = pauses;
+        this.delays = devices.delays();
+        this.receipts = devices.receipts();
         this.retainFailed = discarded.apply("retain_failed");
         this.hasStatistics = hasStatistics;
         this.falseFigures = discarded.apply("false_figures");
@@ -108,8 +122,8 @@ public final class PublishStore {
      * For messages of {@link Origin.Backend}. Their callers learn of each failure, so nothing is dropped, and no other
      * gateway stores them while this process is paused.
      */
-    public static PublishStore forBackends(MessageStore store, RetainedStore retained) {
-        return new PublishStore(store, retained, new PauseDetector(), reason -> amount -> {}, false);
+    public static PublishStore forBackends(MessageStore store, RetainedStore retained, DevicePorts devices) {
+        return new PublishStore(store, retained, devices, new PauseDetector(), reason -> amount -> {}, false);
     }
 
     /** The number of publishers with messages that wait for a retained message. */
@@ -138,8 +152,13 @@ public final class PublishStore {
             // not refused: MQTT 3.1.1 would have to close the connection, also of a bridge that sends its own figures
             falseFigures.increment();
             stored = CompletableFuture.completedStage(null);
+        } else if (DelayedTopic.isOne(message.topic())) {
+            stored = once == null || once.begin()
+                    ? invoke(() -> delays.add(message, keyOf(once), once != null && once.mayBeStored()))
+                    : connectionEnded(message);
         } else if (!isRetained(message)) {
-            stored = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message)) // the usual case
+            boolean isNext = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message));
+            stored = isNext && receiptReference(message) == null // the usual case
                     ? append(message, origin, once, history)
                     : appendInOrder(message, CompletableFuture.completedStage(message), origin, once, history);
         } else if (once != null && once.mayBeStored() && origin instanceof Origin.Published) {
@@ -173,7 +192,16 @@ public final class PublishStore {
     }
 
     private static boolean isRetained(Message message) {
-        return message.retain() && !message.topic().isReply(); // an answer has one receiver, who is waiting
+        // an answer has one receiver, who is waiting; a delayed message is retained at its time
+        return message.retain() && !message.topic().isReply() && !DelayedTopic.isOne(message.topic());
+    }
+
+    private static @Nullable String receiptReference(Message message) {
+        return message.topic().isReply() ? null : ReceiptRequest.referenceIn(message.properties());
+    }
+
+    private static String keyOf(@Nullable Attempt once) {
+        return once == null ? UUID.randomUUID().toString() : once.key();
     }
 
     /**
@@ -192,6 +220,10 @@ public final class PublishStore {
         if (once == null || once.begin()) {
             return appendInOrder(message, retain(message, origin, () -> false), origin, once, history);
         }
+        return connectionEnded(message);
+    }
+
+    private static CompletionStage<Void> connectionEnded(Message message) {
         return CompletableFuture.failedStage(
                 new GatewayException(Category.UNWANTED, "topic=" + message.topic() + " the connection has ended"));
     }
@@ -237,17 +269,20 @@ public final class PublishStore {
         return comesAgain ? null : message;
     }
 
-    /** Appends a message when it is retained and the earlier ones are appended. They need not be stored yet. */
+    /** Appends a message when it is retained, its receipt is awaited, and the earlier ones are appended. They need not be stored yet. */
     private CompletionStage<Void> appendInOrder(
             Message message,
             CompletionStage<Message> kept,
             Origin origin,
             @Nullable Attempt once,
             @Nullable PublishHistory history) {
+        String reference = receiptReference(message);
+        CompletionStage<Message> ready =
+                reference == null ? kept : kept.thenCompose(each -> receipts.expect(each, reference, keyOf(once)));
         OrderKey key = OrderKey.of(message);
         CompletableFuture<CompletionStage<?>> before = new CompletableFuture<>();
         CompletableFuture<CompletionStage<Void>> appended = before.thenCompose(stage -> stage)
-                .handle((done, faultOfAnother) -> kept)
+                .handle((done, faultOfAnother) -> ready)
                 .thenCompose(own -> own)
                 .thenApply(each -> append(each, origin, once, history));
         CompletionStage<?> earlier = waiting.put(key, appended); // one step, because requests come from several threads

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param correlationData identifies the request that the message answers, or that an answer belongs to
  * @param userProperties in the order of the packet; names may repeat
  * @param hasPayloadFormat whether the publisher sent a Payload Format Indicator, which may be 0; always true for text
+ * @param receipt null unless the sender gets receipts; not for receivers
  */
 public record PublishProperties(
         boolean isText,
@@ -22,7 +23,8 @@ public record PublishProperties(
         @Nullable TopicName responseTopic,
         @Nullable Payload correlationData,
         List<UserProperty> userProperties,
-        boolean hasPayloadFormat) {
+        boolean hasPayloadFormat,
+        @Nullable ReceiptRequest receipt) {
 
     /** The properties of a message from an MQTT 3.1.1 client. */
     public static final PublishProperties NONE = new PublishProperties(false, 0, null, null, null, List.of());
@@ -33,6 +35,26 @@ public record PublishProperties(
     public PublishProperties {
         userProperties = List.copyOf(userProperties);
         hasPayloadFormat |= isText;
+    }
+
+    /** Without receipts. */
+    public PublishProperties(
+            boolean isText,
+            long expiresAtMillis,
+            @Nullable String contentType,
+            @Nullable TopicName responseTopic,
+            @Nullable Payload correlationData,
+            List<UserProperty> userProperties,
+            boolean hasPayloadFormat) {
+        this(
+                isText,
+                expiresAtMillis,
+                contentType,
+                responseTopic,
+                correlationData,
+                userProperties,
+                hasPayloadFormat,
+                null);
     }
 
     /** Only text gets a Payload Format Indicator. */
@@ -48,7 +70,31 @@ public record PublishProperties(
 
     public PublishProperties expiringAt(long millis) {
         return new PublishProperties(
-                isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat);
+                isText, millis, contentType, responseTopic, correlationData, userProperties, hasPayloadFormat, receipt);
+    }
+
+    public PublishProperties withUserProperties(List<UserProperty> others) {
+        return new PublishProperties(
+                isText,
+                expiresAtMillis,
+                contentType,
+                responseTopic,
+                correlationData,
+                others,
+                hasPayloadFormat,
+                receipt);
+    }
+
+    public PublishProperties withReceipt(@Nullable ReceiptRequest request) {
+        return new PublishProperties(
+                isText,
+                expiresAtMillis,
+                contentType,
+                responseTopic,
+                correlationData,
+                userProperties,
+                hasPayloadFormat,
+                request);
     }
 
     public boolean isExpired(long nowMillis) {
@@ -57,7 +103,9 @@ public record PublishProperties(
 
     /** The approximate size in memory, in bytes. */
     int weight() {
-        int weight = 0;
+        int weight = receipt == null
+                ? 0
+                : 100 + receipt.messageId().length() + receipt.reference().length();
         if (contentType != null) {
             weight += contentType.length();
         }

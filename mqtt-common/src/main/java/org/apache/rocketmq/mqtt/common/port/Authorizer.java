@@ -39,6 +39,11 @@ public interface Authorizer {
         return false;
     }
 
+    /** Whether the client may also receive the messages from before its subscription. Asked after {@link #maySubscribe}. */
+    default boolean mayReplay(Person client, TopicFilter filter, Qos qos) {
+        return false;
+    }
+
     /**
      * Names the rule that denies a request, for operators. Empty if none does, or if the rules have no names.
      *

@@ -12,5 +12,7 @@ public enum Limit {
     /** Number of topic filters, or their size in a stored session. */
     SUBSCRIPTIONS,
     /** Messages of QoS 2 for which the client has not sent PUBREL. */
-    UNRELEASED
+    UNRELEASED,
+    /** Replays of all clients of the gateway. */
+    REPLAYS
 }

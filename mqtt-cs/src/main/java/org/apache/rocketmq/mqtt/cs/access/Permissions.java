@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.access;
 
 import java.util.Locale;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -37,6 +39,8 @@ public final class Permissions {
     private final ClientEvents clientEvents;
     private final EventLog events;
     private final Counter authorizerFailures;
+    private final Counter unsupported;
+    private final LogThrottle unsupportedLog = LogThrottle.everyTenSeconds(System::nanoTime);
     private final LogThrottle authorizerLog = LogThrottle.everyTenSeconds(System::nanoTime);
 
     /** What the authorizer denied. */
@@ -47,6 +51,8 @@ public final class Permissions {
         SUBSCRIBE,
         /** A stored subscription of a resumed session. */
         RESUME,
+        /** The subscription without its old messages would have been allowed. */
+        REPLAY,
         WILL
     }
 
@@ -68,11 +74,13 @@ public final class Permissions {
                 .with(Limit.class, tag -> meters.counter("mqtt_limited", "limit", tag))
                 .with(ThrottleReason.class, tag -> meters.counter("mqtt_slowed", "reason", tag));
         this.authorizerFailures = meters.counter("mqtt_authorizer_failures");
+        this.unsupported = meters.counter("mqtt_unsupported_topics");
     }
 
-    /** Returns why a message may not be published; null if it may. */
-    public @Nullable Refusal publish(Person person, TopicName topic, Qos qos, boolean retain) {
-        Refusal overLimit = checkTopic(person, topic.value());
+    /** Returns why a message may not be published; null if it may. Rules see a delayed message without its prefix. */
+    public @Nullable Refusal publish(Person person, TopicName sent, Qos qos, boolean retain) {
+        TopicName topic = DelayedTopic.targetOf(sent);
+        Refusal overLimit = checkTopic(person, sent);
         if (overLimit != null || isAuthorized(person, topic, qos, retain)) {
             return overLimit;
         }
@@ -81,8 +89,11 @@ public final class Permissions {
     }
 
     /** Like {@link #publish}, before the message has its turn: a refusal is neither counted nor logged. */
-    public boolean wouldPublish(Person person, TopicName topic, Qos qos, boolean retain) {
-        return TopicLimits.exceededBy(topic.value(), limits) == null && isAuthorized(person, topic, qos, retain);
+    public boolean wouldPublish(Person person, TopicName sent, Qos qos, boolean retain) {
+        TopicName topic = DelayedTopic.targetOf(sent);
+        return SpecialTopics.faultOf(sent) == null
+                && TopicLimits.exceededBy(topic.value(), limits) == null
+                && isAuthorized(person, topic, qos, retain);
     }
 
     private boolean isAuthorized(Person person, TopicName topic, Qos qos, boolean retain) {
@@ -92,10 +103,11 @@ public final class Permissions {
 
     /** Returns why a client may not set this will; null if it may. Not checked again when the will is published. */
     public @Nullable Refusal will(Person person, Will will) {
-        Refusal overLimit = checkTopic(person, will.topic().value());
-        return overLimit != null || mayPublish(person, will.topic(), will.qos(), will.retain())
+        TopicName topic = DelayedTopic.targetOf(will.topic());
+        Refusal overLimit = checkTopic(person, will.topic());
+        return overLimit != null || mayPublish(person, topic, will.qos(), will.retain())
                 ? overLimit
-                : denied(Action.WILL, person, will.topic().value(), will.qos());
+                : denied(Action.WILL, person, topic.value(), will.qos());
     }
 
     /** Returns why a topic filter may not be subscribed to; null if it may. */
@@ -109,6 +121,26 @@ public final class Permissions {
     /** Returns why a resumed session may not keep a subscription; null if it may. Does not check the limits again. */
     public @Nullable Refusal resume(Person person, TopicFilter filter, Qos qos) {
         return maySubscribe(person, filter, qos) ? null : denied(Action.RESUME, person, filter.value(), qos);
+    }
+
+    /** Returns why a client may not have the old messages of a filter to which it may subscribe; null if it may. */
+    public @Nullable Refusal replay(Person person, TopicFilter filter, Qos qos) {
+        boolean isAllowed;
+        try {
+            isAllowed = authorizer.mayReplay(person, filter, qos);
+        } catch (RuntimeException e) { // plug-ins may throw anything
+            isAllowed = authorizerFailed(person, e);
+        }
+        return isAllowed ? null : denied(Action.REPLAY, person, filter.value(), qos);
+    }
+
+    /** Counts and logs a topic or filter for which {@link SpecialTopics} has found a fault. */
+    public Refusal unsupported(ClientId client, String topic, String fault) {
+        unsupported.increment();
+        if (unsupportedLog.isDue()) {
+            LOG.info("client={} topic={} refused: {}", LogText.of(client.value()), LogText.of(topic), fault);
+        }
+        return new Refusal(Refusal.Kind.UNSUPPORTED, fault);
     }
 
     /** Returns why a client identifier is not accepted; null if it is. */
@@ -131,6 +163,13 @@ public final class Permissions {
         } else {
             events.add(reason, "client=" + LogText.of(client.value()) + " slowed for its " + reason + ": " + detail);
         }
+    }
+
+    private @Nullable Refusal checkTopic(Person person, TopicName topic) {
+        String fault = SpecialTopics.faultOf(topic);
+        return fault == null
+                ? checkTopic(person, DelayedTopic.targetOf(topic).value())
+                : unsupported(person.client(), topic.value(), fault);
     }
 
     private @Nullable Refusal checkTopic(Person person, String topic) {

@@ -8,6 +8,8 @@ public record Refusal(Kind kind, String detail) {
         /** The authorizer denied it. */
         NOT_AUTHORIZED,
         /** It exceeds a limit. */
-        OVER_LIMIT
+        OVER_LIMIT,
+        /** The topic means something that the gateway does not offer. */
+        UNSUPPORTED
     }
 }

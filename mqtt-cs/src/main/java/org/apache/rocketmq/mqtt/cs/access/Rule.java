@@ -33,7 +33,9 @@ record Rule(
     enum Actions {
         PUBLISH,
         SUBSCRIBE,
-        BOTH
+        BOTH,
+        /** Of a filter to which the client may subscribe. */
+        REPLAY
     }
 
     /** Whether the rule applies to a request. The caller has checked the {@link Actions}. */

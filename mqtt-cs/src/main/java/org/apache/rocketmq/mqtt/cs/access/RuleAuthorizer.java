@@ -96,8 +96,29 @@ public final class RuleAuthorizer implements Authorizer {
         return rule != null && rule.allows() && (rule.topic() != null || rule.filter() != null);
     }
 
+    /** Only a rule allows it: the past of a topic may be older than the client. */
+    @Override
+    public boolean mayReplay(Person client, TopicFilter filter, Qos qos) {
+        Rule rule = replayRule(client, filter, qos);
+        return rule != null && rule.allows();
+    }
+
+    private @Nullable Rule replayRule(Person client, TopicFilter filter, Qos qos) {
+        return rules.current().rules().firstReplayMatch(new AccessRequest.Subscribe(client, filter, qos));
+    }
+
+    /** The line of the rule that decides about a replay; 0 if none matches. */
+    public int lineForReplay(Person person, TopicFilter filter, Qos qos) {
+        Rule rule = replayRule(person, filter, qos);
+        return rule == null ? 0 : rule.line();
+    }
+
     @Override
     public String ruleAgainst(Person person, String action, String topic, Qos qos) {
+        if (action.equals("replay")) {
+            Rule rule = replayRule(person, new TopicFilter(topic), qos);
+            return rule != null && rule.allows() ? "" : nameOf(rule) + (rule == null ? "" : ": " + rule.text());
+        }
         boolean isFilter = action.equals("subscribe") || action.equals("resume");
         AccessRequest request = isFilter
                 ? new AccessRequest.Subscribe(person, new TopicFilter(topic), qos)

@@ -33,7 +33,7 @@ final class RuleParser {
     private Rule rule(int number, List<String> words) {
         boolean allows = allows(words.get(0));
         if (words.size() == 1) {
-            throw invalid(words.get(0), "followed by publish, subscribe or both");
+            throw invalid(words.get(0), "followed by publish, subscribe, both or replay");
         }
         Actions actions = actions(words.get(1));
         for (String word : words.subList(2, words.size())) {
@@ -70,7 +70,8 @@ final class RuleParser {
             case "publish" -> Actions.PUBLISH;
             case "subscribe" -> Actions.SUBSCRIBE;
             case "both" -> Actions.BOTH;
-            default -> throw invalid(word, "publish, subscribe or both");
+            case "replay" -> Actions.REPLAY;
+            default -> throw invalid(word, "publish, subscribe, both or replay");
         };
     }
 
@@ -125,8 +126,8 @@ final class RuleParser {
     }
 
     private static TopicPattern filter(String key, String value, Actions actions) {
-        if (actions != Actions.SUBSCRIBE) {
-            throw invalid(key + value, "only with subscribe");
+        if (actions != Actions.SUBSCRIBE && actions != Actions.REPLAY) {
+            throw invalid(key + value, "only with subscribe or replay");
         }
         return pattern(key, value, actions);
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.cs.access.Rule.Actions;
@@ -20,11 +21,13 @@ final class RuleSet {
 
     private final Index publishing;
     private final Index subscribing;
+    private final Index replaying;
     final int size;
 
     RuleSet(List<Rule> rules) {
-        publishing = new Index(rules, Actions.SUBSCRIBE);
-        subscribing = new Index(rules, Actions.PUBLISH);
+        publishing = new Index(rules, Set.of(Actions.PUBLISH, Actions.BOTH));
+        subscribing = new Index(rules, Set.of(Actions.SUBSCRIBE, Actions.BOTH));
+        replaying = new Index(rules, Set.of(Actions.REPLAY));
         size = rules.size();
     }
 
@@ -34,17 +37,22 @@ final class RuleSet {
         return (request instanceof AccessRequest.Publish ? publishing : subscribing).firstMatch(request);
     }
 
-    /** The rules for PUBLISH or SUBSCRIBE. */
+    /** The same among the rules for replays. */
+    @Nullable
+    Rule firstReplayMatch(AccessRequest.Subscribe request) {
+        return replaying.firstMatch(request);
+    }
+
+    /** The rules for one kind of request. */
     private static final class Index {
 
         private final Map<String, Rule[]> byClient;
         private final Map<String, Rule[]> byUser;
         private final Rule[] sharedRules;
 
-        /** @param except leaves out the rules for these actions only */
-        Index(List<Rule> rules, Actions except) {
+        Index(List<Rule> rules, Set<Actions> actions) {
             List<Rule> others = new ArrayList<>(rules);
-            others.removeIf(rule -> rule.actions() == except);
+            others.removeIf(rule -> !actions.contains(rule.actions()));
             byClient = byName(others, Rule::client);
             byUser = byName(others, Rule::user);
             sharedRules = others.toArray(NONE);

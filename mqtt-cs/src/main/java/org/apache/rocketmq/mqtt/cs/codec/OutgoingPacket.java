@@ -91,13 +91,20 @@ public sealed interface OutgoingPacket {
     }
 
     /** @param type PUBACK, PUBREC, PUBREL or PUBCOMP */
-    record Ack(PacketType type, int packetId, int reasonCode) implements OutgoingPacket {
+    record Ack(PacketType type, int packetId, int reasonCode, String reason) implements OutgoingPacket {
+        public Ack(PacketType type, int packetId, int reasonCode) {
+            this(type, packetId, reasonCode, "");
+        }
+
         public Ack(PacketType type, int packetId) {
             this(type, packetId, ReasonCode.SUCCESS);
         }
 
         @Override
         public ByteBuf encode(ByteBufAllocator allocator, Dialect dialect) {
+            if (!reason.isEmpty() && dialect.isMqtt5()) {
+                return withProperties(allocator, type, reasonString(reason), packetId >> 8, packetId, reasonCode);
+            }
             int firstByte = type.firstByte(type == PacketType.PUBREL ? 2 : 0); // [MQTT-3.6.1-1]
             return reasonCode == ReasonCode.SUCCESS || !dialect.isMqtt5()
                     ? FixedHeader.packetOfTwoBytes(allocator, firstByte, packetId)
@@ -114,11 +121,15 @@ public sealed interface OutgoingPacket {
      * @param codes the granted QoS or an error, for each topic filter in the order of the SUBSCRIBE [MQTT-3.9.3-1]. All
      *     errors are 0x80 in MQTT 3.1.1
      */
-    record SubAck(int packetId, List<Integer> codes) implements OutgoingPacket {
+    record SubAck(int packetId, List<Integer> codes, String reason) implements OutgoingPacket {
         public static final int FAILURE = 0x80;
 
         public SubAck {
             codes = List.copyOf(codes);
+        }
+
+        public SubAck(int packetId, List<Integer> codes) {
+            this(packetId, codes, "");
         }
 
         public boolean hasFailure() {
@@ -127,7 +138,7 @@ public sealed interface OutgoingPacket {
 
         @Override
         public ByteBuf encode(ByteBufAllocator allocator, Dialect dialect) {
-            return withCodes(allocator, dialect, PacketType.SUBACK, packetId, codes);
+            return withCodes(allocator, dialect, PacketType.SUBACK, packetId, reasonString(reason), codes);
         }
     }
 
@@ -140,7 +151,7 @@ public sealed interface OutgoingPacket {
         @Override
         public ByteBuf encode(ByteBufAllocator allocator, Dialect dialect) {
             return dialect.isMqtt5()
-                    ? withCodes(allocator, dialect, PacketType.UNSUBACK, packetId, codes)
+                    ? withCodes(allocator, dialect, PacketType.UNSUBACK, packetId, PacketProperties.NONE, codes)
                     : FixedHeader.packetOfTwoBytes(allocator, PacketType.UNSUBACK.firstByte(0), packetId);
         }
     }
@@ -201,15 +212,24 @@ public sealed interface OutgoingPacket {
         return out;
     }
 
+    private static PacketProperties reasonString(String reason) {
+        return reason.isEmpty() ? PacketProperties.NONE : new PacketProperties().with(Property.REASON_STRING, reason);
+    }
+
     private static ByteBuf withCodes(
-            ByteBufAllocator allocator, Dialect dialect, PacketType type, int packetId, List<Integer> codes) {
-        int length = (dialect.isMqtt5() ? 3 : 2) + codes.size();
+            ByteBufAllocator allocator,
+            Dialect dialect,
+            PacketType type,
+            int packetId,
+            PacketProperties properties,
+            List<Integer> codes) {
+        int length = (dialect.isMqtt5() ? lengthWith(properties, 2) : 2) + codes.size();
         ByteBuf out = allocator.directBuffer(1 + FixedHeader.sizeOfLength(length) + length);
         out.writeByte(type.firstByte(0));
         FixedHeader.writeLength(out, length);
         out.writeShort(packetId);
         if (dialect.isMqtt5()) {
-            out.writeByte(0); // no properties
+            properties.write(out);
         }
         for (int code : codes) {
             out.writeByte(dialect.isMqtt5() ? code : Math.min(code, SubAck.FAILURE));

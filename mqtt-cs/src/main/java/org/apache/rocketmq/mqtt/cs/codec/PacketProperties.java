@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,19 @@ public final class PacketProperties {
     /** The largest packet that the sender of a CONNECT accepts [MQTT5-3.1.2-24]. */
     public long maxPacketSize() {
         return number(Property.MAXIMUM_PACKET_SIZE, FixedHeader.LARGEST_PACKET);
+    }
+
+    /**
+     * The Reason String for the sender of a CONNECT; empty if it wants none [MQTT5-3.1.2-29], or the packet could become too
+     * large for it [MQTT5-3.4.2-2].
+     *
+     * @param otherBytes of the packet, beyond a few
+     */
+    public String reasonFor(String reason, int otherBytes) {
+        boolean fits = maxPacketSize() >= SIZE_WITH_LIMITS + otherBytes + 3L * reason.length();
+        return fits && number(Property.REQUEST_PROBLEM_INFORMATION, 1) != 0 && MqttText.fault(reason) == null
+                ? reason
+                : "";
     }
 
     /** Whether the sender of a CONNECT is told the limits of the gateway. Small packets have no room for them. */

@@ -22,6 +22,7 @@ final class DeliveryContext {
     final SessionWriter writer;
     final SessionOutput output;
     final Omissions omissions;
+    final ReceiptReporter receipts;
 
     DeliveryContext(
             EventLoopDelivery loop, SessionOwner owner, Outlet outlet, Receiver receiver, SessionWriter writer) {
@@ -31,7 +32,8 @@ final class DeliveryContext {
         this.owner = owner;
         this.receiver = receiver;
         this.writer = writer;
-        this.output = new SessionOutput(outlet, receiver, writer, meters, tracer);
+        this.receipts = new ReceiptReporter(loop, receiver);
+        this.output = new SessionOutput(outlet, receiver, writer, receipts, meters, tracer);
         this.omissions = new Omissions(outlet, receiver, meters, loop.tracer);
     }
 

@@ -13,6 +13,8 @@ import org.apache.rocketmq.mqtt.cs.Gauge;
 public final class DeliveryMeters {
 
     final Counter early;
+    final Counter replayed;
+    final Counter replayWaits;
     final Counter expiredAtBroker;
     final Counter missedWhileAway;
     public final Counter expired;
@@ -38,6 +40,8 @@ public final class DeliveryMeters {
     private final List<Counter> delivered;
 
     public DeliveryMeters(Meters meters) {
+        replayed = meters.counter("mqtt_replayed");
+        replayWaits = meters.counter("mqtt_replay_waits");
         early = meters.counter("mqtt_deliver_from_memory");
         expiredAtBroker = meters.discard("expired_at_broker");
         missedWhileAway = meters.discard("qos0_while_away");

@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
@@ -27,13 +29,15 @@ public final class EventLoopDelivery {
     final RetryStore retries;
     final SessionStore sessions;
     final Tracer tracer;
+    final Replays replays;
+    final ReceiptReporter.Sink receipts;
     final SliceMemory slices = new SliceMemory();
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
     /** Any thread adds to it; each watch at most once. */
     private final Queue<QueueWatch> changedWatches = new ConcurrentLinkedQueue<>();
 
-    /** @param meters shared by all event loops */
+    /** Without replays and receipts. */
     public EventLoopDelivery(
             ConnectSettings settings,
             LightQueues queues,
@@ -42,12 +46,32 @@ public final class EventLoopDelivery {
             Tracer tracer,
             DeliveryMeters meters,
             EventExecutor executor) {
+        this(
+                settings,
+                new Stores(queues, retries, sessions, DevicePorts.NONE.replays(), (client, message, outcome) -> {}),
+                tracer,
+                meters,
+                executor);
+    }
+
+    public record Stores(
+            LightQueues queues,
+            RetryStore retries,
+            SessionStore sessions,
+            Replays replays,
+            ReceiptReporter.Sink receipts) {}
+
+    /** @param meters shared by all event loops */
+    public EventLoopDelivery(
+            ConnectSettings settings, Stores stores, Tracer tracer, DeliveryMeters meters, EventExecutor executor) {
         this.executor = executor;
         this.settings = settings;
         this.meters = meters;
-        this.queues = queues;
-        this.retries = retries;
-        this.sessions = sessions;
+        this.queues = stores.queues;
+        this.retries = stores.retries;
+        this.sessions = stores.sessions;
+        this.replays = stores.replays;
+        this.receipts = stores.receipts;
         this.tracer = tracer;
         this.scheduler = new SessionScheduler(executor);
     }

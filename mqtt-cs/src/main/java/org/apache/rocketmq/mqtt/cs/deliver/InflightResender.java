@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -38,7 +40,7 @@ final class InflightResender {
     /** Messages that are not sent again yet. */
     private final List<Delivery> pending = new ArrayList<>();
     /** Answers of the store by packet id. Empty if the broker has deleted the message. */
-    private final Map<Integer, Optional<Message>> found = new HashMap<>();
+    private final Map<Integer, Optional<StoredMessage>> found = new HashMap<>();
 
     /** How many messages may be sent before the client acknowledges one [MQTT5-3.3.4-9]. */
     private final int window;
@@ -52,8 +54,10 @@ final class InflightResender {
 
     private Duration retryDelay;
 
-    @FunctionalInterface
     interface Options {
+        /** The message as its subscription shows it. Called once for each message, in their order. */
+        Message shown(Delivery delivery, StoredMessage stored);
+
         /** The options of the subscriptions for which a message was sent. Called once for each message. */
         List<SubscriptionOptions> of(Delivery delivery, Message message);
     }
@@ -102,11 +106,14 @@ final class InflightResender {
         }
     }
 
-    private CompletionStage<Optional<Message>> read(Delivery delivery) {
+    private CompletionStage<Optional<StoredMessage>> read(Delivery delivery) {
         if (delivery.source() instanceof Delivery.Queued queued) {
-            return context.loop.queues.read(queued).thenApply(stored -> stored.map(StoredMessage::message));
+            return ReplayFilter.isSourceOf(queued)
+                    ? context.loop.replays.read(queued)
+                    : context.loop.queues.read(queued);
         }
-        return CompletableFuture.completedStage(Optional.of(((Delivery.Held) delivery.source()).message()));
+        return CompletableFuture.completedStage(
+                Optional.of(new StoredMessage(((Delivery.Held) delivery.source()).message(), 0, 0, 0)));
     }
 
     private void readDone() {
@@ -135,7 +142,7 @@ final class InflightResender {
         waitsForWindow = false;
         pending.removeIf(this::isAcknowledged);
         for (Delivery delivery : List.copyOf(pending)) {
-            Optional<Message> message = found.get(delivery.packetId());
+            Optional<StoredMessage> message = found.get(delivery.packetId());
             if (message == null) {
                 continue; // it could not be read
             }
@@ -146,7 +153,8 @@ final class InflightResender {
             pending.remove(delivery);
             found.remove(delivery.packetId());
             if (inflight.isUnchanged(delivery)) {
-                message.ifPresentOrElse(known -> send(delivery, known), () -> expired(delivery));
+                message.ifPresentOrElse(
+                        known -> send(delivery, options.shown(delivery, known)), () -> expired(delivery));
             }
         }
         sending = false;
@@ -190,6 +198,7 @@ final class InflightResender {
             context.output.repeat(OutgoingMessage.repeated(message, delivery, sentFor));
         } else {
             context.omissions.trace(message, omission);
+            context.receipts.report(message, Receipts.Outcome.TOO_LARGE);
             onDropped.accept(delivery);
         }
     }

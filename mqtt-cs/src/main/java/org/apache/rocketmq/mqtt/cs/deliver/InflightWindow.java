@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -97,6 +98,7 @@ final class InflightWindow {
     void resume(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
         startTimeouts();
         deliveries.forEach(inflight()::restore);
+        context.receipts.resumed(deliveries);
         InflightResender started = new InflightResender(context, inflight(), options, this::drop);
         resender = context.receiver.limitsResends() ? started : null;
         started.start(deliveries, onSent);
@@ -140,6 +142,7 @@ final class InflightWindow {
     /** A message in flight cannot be sent again. */
     private void drop(Delivery delivery) {
         context.omissions.reportNotRepeated(delivery);
+        context.receipts.forget(delivery.packetId());
         inflight().remove(delivery.packetId());
         completed(delivery.packetId());
     }
@@ -168,7 +171,8 @@ final class InflightWindow {
         if (groups.timedOut(delivery.packetId()) || !context.receiver.repeatsOnSameConnection()) {
             return;
         }
-        if (delivery.qos() == Qos.EXACTLY_ONCE) {
+        if (delivery.qos() == Qos.EXACTLY_ONCE
+                || ReplayFilter.isSourceOf(delivery.source())) { // a copy has no position
             boolean inMemory = delivery.source() instanceof Delivery.Held;
             if (!inMemory && inflight().markOverdue(delivery)) {
                 context.meters.overdueQos2.increment();

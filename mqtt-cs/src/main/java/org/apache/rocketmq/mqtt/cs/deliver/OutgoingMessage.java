@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
  * @param packetId 0 for QoS 0
  * @param source {@link Delivery.Held} for a retained message that a new subscription gets
  * @param options of all subscriptions for which this copy is sent
+ * @param storedAtMillis 0 unless the message comes directly from a light queue
  * @param expiresAtMillis until when the receiver may pass the message on, see {@link Expiry}
  * @param isRepeated whether the message was in flight on the receiver's last connection
  * @param hasOtherReaders whether other sessions of the event loop get the message, so that its encoding is worth keeping
@@ -23,6 +24,7 @@ public record OutgoingMessage(
         int packetId,
         Delivery.Source source,
         List<SubscriptionOptions> options,
+        long storedAtMillis,
         long expiresAtMillis,
         boolean isRepeated,
         boolean hasOtherReaders) {
@@ -31,12 +33,12 @@ public record OutgoingMessage(
     static OutgoingMessage single(
             Message message, Qos qos, int packetId, Delivery.Source source, List<SubscriptionOptions> options) {
         return new OutgoingMessage(
-                message, qos, packetId, source, options, message.properties().expiresAtMillis(), false, false);
+                message, qos, packetId, source, options, 0, message.properties().expiresAtMillis(), false, false);
     }
 
     static OutgoingMessage repeated(Message message, Delivery delivery, List<SubscriptionOptions> options) {
         long expiresAt = message.properties().expiresAtMillis();
         return new OutgoingMessage(
-                message, delivery.qos(), delivery.packetId(), delivery.source(), options, expiresAt, true, false);
+                message, delivery.qos(), delivery.packetId(), delivery.source(), options, 0, expiresAt, true, false);
     }
 }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -252,6 +253,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
                 packetId,
                 source,
                 options,
+                stored.storedAtMillis(),
                 Expiry.whileConnected(stored),
                 false,
                 subscription.hasOtherReaders()));
@@ -278,6 +280,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     }
 
     private void omit(Cursor source, StoredMessage message, Omission why) {
+        if (why == Omission.LARGER_THAN_ACCEPTED) {
+            context.receipts.report(message.message(), Receipts.Outcome.TOO_LARGE);
+        }
         if (why == Omission.STORED_WHILE_AWAY) {
             subscription.missed(message, broker);
         } else {

@@ -4,8 +4,11 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 
@@ -16,13 +19,29 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 final class ResentOptions implements InflightResender.Options {
 
     private final List<QueueSubscription> subscriptions;
+    private final Supplier<List<ReplaySource>> replays;
 
     /** How many copies of retained messages were sent again, by topic, if several subscriptions match it. */
     private final Map<TopicName, Integer> copies = new HashMap<>(0);
 
     /** @param subscriptions shows later changes */
-    ResentOptions(List<QueueSubscription> subscriptions) {
+    ResentOptions(List<QueueSubscription> subscriptions, Supplier<List<ReplaySource>> replays) {
         this.subscriptions = subscriptions;
+        this.replays = replays;
+    }
+
+    private Optional<ReplaySource> replayOf(Delivery delivery) {
+        return replays.get().stream()
+                .filter(each -> delivery.source() instanceof Delivery.Queued queued
+                        && queued.queue().equals(each.queue))
+                .findFirst();
+    }
+
+    @Override
+    public Message shown(Delivery delivery, StoredMessage stored) {
+        return replayOf(delivery)
+                .map(replay -> replay.repeated((Delivery.Queued) delivery.source(), stored))
+                .orElse(stored.message());
     }
 
     /**
@@ -35,7 +54,7 @@ final class ResentOptions implements InflightResender.Options {
                 .filter(subscription -> subscription.isSourceOf(delivery))
                 .toList();
         if (sources.isEmpty()) {
-            return List.of();
+            return replayOf(delivery).map(replay -> replay.options).orElse(List.of());
         }
         int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
         QueueSubscription source = sources.get(copy % sources.size());

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -93,6 +94,7 @@ final class RetryQueue {
                 nothing -> {
                     if (last) {
                         context.meters.deadLetters.increment();
+                        context.receipts.report(message, Receipts.Outcome.DEAD_LETTER);
                         LOG.warn(
                                 "client={} topic={} not acknowledged, sent {} times: moved to the dead-letter queue",
                                 client,

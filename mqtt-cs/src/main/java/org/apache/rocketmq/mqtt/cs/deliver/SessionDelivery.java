@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the messages of one session to its {@link Outlet}. The sources of messages are its subscriptions to light
- * queues, its retained messages and its shared subscriptions. A {@link SourceScheduler} gives them turns while the
+ * queues, its retained messages, its shared subscriptions and its replays. A {@link SourceScheduler} gives them turns while the
  * outlet is writable and the {@link InflightWindow} has room.
  *
  * <p>This class starts, connects and ends these parts. Event loop only; ends with the session.
@@ -35,6 +37,7 @@ public final class SessionDelivery {
     final List<QueueSubscription> subscriptions = new ArrayList<>(2);
     final SharedSubscriptions shared = new SharedSubscriptions();
     private @Nullable RetainedSender retained;
+    private List<ReplaySource> replays = List.of();
     private List<KnownMessagesWait> waits = List.of();
     private boolean readsRetries;
 
@@ -136,13 +139,26 @@ public final class SessionDelivery {
     public void resume(List<Delivery> deliveries) {
         if (!deliveries.isEmpty()) {
             sources.pause();
-            window.resume(deliveries, new ResentOptions(subscriptions), sources::resume);
+            window.resume(deliveries, new ResentOptions(subscriptions, () -> replays), sources::resume);
         }
     }
 
     /** Gets a share of a group's messages. {@link SharedGroup} must then give them to the result. */
     public SharedSubscription share(SharedGroup group, Subscription wanted) {
         return shared.add(new SharedSubscription(context, window, sources, group, wanted));
+    }
+
+    /** The caller opens or resumes the result. */
+    public ReplaySource replay(Subscription wanted, ReplayPosition from) {
+        ReplaySource replay = new ReplaySource(context, window, sources, wanted, from);
+        replays = Stream.concat(replays.stream(), Stream.of(replay)).toList();
+        return replay;
+    }
+
+    /** Its messages in flight stay in flight [MQTT-3.10.4-3]. */
+    public void endReplay(ReplaySource replay) {
+        replay.close();
+        replays = replays.stream().filter(each -> each != replay).toList();
     }
 
     /** Prepares to read the retained messages for one SUBSCRIBE, whose start points are known. */
@@ -171,6 +187,7 @@ public final class SessionDelivery {
     /** The client answers a message in flight with an error code. To be called before the message leaves the window. */
     public void reportRefusal(int packetId, int reasonCode) {
         Delivery refused = window.get(packetId);
+        context.receipts.answered(packetId, refused, Receipts.Outcome.refused(reasonCode));
         if (refused != null && !refused.released() && refused.source() instanceof Delivery.Queued message) {
             context.omissions.report(OmittedMessages.refused(message, reasonCode));
             shared.reportRefusal(packetId, reasonCode);
@@ -179,6 +196,7 @@ public final class SessionDelivery {
 
     /** The caller has checked that an acknowledgement matches {@link #inFlight}. */
     public void pubAck(int packetId) {
+        context.receipts.answered(packetId, window.get(packetId), Receipts.Outcome.ACKNOWLEDGED);
         window.pubAck(packetId);
     }
 
@@ -188,6 +206,7 @@ public final class SessionDelivery {
      * @param sendPubRel called when the PUBREC is stored, so that the message will not be sent again
      */
     public void pubRec(int packetId, Runnable sendPubRel) {
+        context.receipts.answered(packetId, window.get(packetId), Receipts.Outcome.ACKNOWLEDGED);
         window.pubRec(packetId, sendPubRel);
     }
 
@@ -249,6 +268,10 @@ public final class SessionDelivery {
         subscriptions.clear();
         merges.close();
         waits.forEach(KnownMessagesWait::cancel);
+        replays.forEach(ReplaySource::close);
+        if (!context.writer.isStored() && !shared.isActive()) { // a group gives its messages to another member
+            context.receipts.giveUp();
+        }
         shared.close();
         if (retained != null) {
             retained.close();

@@ -19,6 +19,7 @@ final class SessionOutput {
     private final Outlet outlet;
     private final Receiver receiver;
     private final SessionWriter writer;
+    private final ReceiptReporter receipts;
     private final DeliveryMeters meters;
     private final Tracer tracer;
 
@@ -30,7 +31,14 @@ final class SessionOutput {
 
     private record Unrecorded(OutgoingMessage message, BooleanSupplier isOfSession) {}
 
-    SessionOutput(Outlet outlet, Receiver receiver, SessionWriter writer, DeliveryMeters meters, Tracer tracer) {
+    SessionOutput(
+            Outlet outlet,
+            Receiver receiver,
+            SessionWriter writer,
+            ReceiptReporter receipts,
+            DeliveryMeters meters,
+            Tracer tracer) {
+        this.receipts = receipts;
         this.outlet = outlet;
         this.receiver = receiver;
         this.writer = writer;
@@ -44,7 +52,7 @@ final class SessionOutput {
         if (unrecorded != null || (message.qos() == Qos.EXACTLY_ONCE && writer.isStored())) {
             keep(message, () -> true);
         } else {
-            outlet.send(message);
+            send(message);
         }
     }
 
@@ -70,7 +78,12 @@ final class SessionOutput {
     void repeat(OutgoingMessage message) {
         meters.redelivered.increment();
         trace(message);
+        send(message);
+    }
+
+    private void send(OutgoingMessage message) {
         outlet.send(message);
+        receipts.sent(message);
     }
 
     void repeatRelease(int packetId) {
@@ -108,7 +121,7 @@ final class SessionOutput {
                 dropUnrecorded();
                 for (Unrecorded each : recorded) {
                     if (each.isOfSession.getAsBoolean()) {
-                        outlet.send(each.message);
+                        send(each.message);
                     }
                 }
                 outlet.flush();

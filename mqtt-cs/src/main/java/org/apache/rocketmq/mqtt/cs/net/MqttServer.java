@@ -18,12 +18,22 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -32,11 +42,14 @@ import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
+import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
+import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
@@ -70,6 +83,7 @@ public final class MqttServer implements AutoCloseable {
     private final Map<String, Channel> listening = new LinkedHashMap<>();
 
     private @Nullable Resources resources;
+    private volatile @Nullable Forwarders forwarders;
 
     /** What {@link #start} creates and {@link #close} releases. */
     private record Resources(Transports transports, EventLoopGroup acceptor, ClientLoops workers) {}
@@ -81,10 +95,19 @@ public final class MqttServer implements AutoCloseable {
 
     /** @param sharedLoops serve others too, so they keep running when the server is closed */
     public MqttServer(ConnectSettings settings, Ports ports, @Nullable ClientLoops sharedLoops) {
+        this(settings, ports, sharedLoops, DevicePorts.NONE, AutoSubscriptions.NONE);
+    }
+
+    public MqttServer(
+            ConnectSettings settings,
+            Ports ports,
+            @Nullable ClientLoops sharedLoops,
+            DevicePorts devices,
+            AutoSubscriptions autoSubscriptions) {
         this.sharedLoops = sharedLoops;
         this.settings = settings;
         this.ports = ports;
-        this.node = NodeServices.of(settings, ports);
+        this.node = NodeServices.of(settings, ports, devices, autoSubscriptions);
         this.subscriptions = new SubscriptionSurvey(node);
     }
 
@@ -182,6 +205,22 @@ public final class MqttServer implements AutoCloseable {
         return subscriptions;
     }
 
+    /** To be called after {@link #start}. */
+    public ServerSubscriptions serverSubscriptions() {
+        return new SubscriptionEditor(node, loops.keySet().iterator().next());
+    }
+
+    /** Takes part in the forwards from their next reload until the server is closed. To be called once, after {@link #start}. */
+    public Forwarding forward(StoredForwards stored, Duties duties, Function<Forward, ForwardTarget> targets) {
+        Forwarders started = new Forwarders(
+                stored,
+                duties,
+                targets,
+                loops.values().stream().map(EventLoopServices::forGroups).toList());
+        forwarders = started;
+        return started;
+    }
+
     /** To be called before {@link #start}. */
     public void observe(TrafficObserver observer) {
         node.observer().use(observer);
@@ -209,6 +248,8 @@ public final class MqttServer implements AutoCloseable {
         }
         long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
         listening.values().forEach(channel -> channel.close().awaitUninterruptibly());
+        Forwarders forwards = forwarders;
+        CompletionStage<Void> forwarded = forwards == null ? CompletableFuture.completedStage(null) : forwards.close();
         current.transports.close();
         drain();
         if (!connections.newCloseFuture().awaitUninterruptibly(remaining(deadline), TimeUnit.NANOSECONDS)) {
@@ -216,9 +257,13 @@ public final class MqttServer implements AutoCloseable {
             connections.close().awaitUninterruptibly();
         }
         node.groups().close().toCompletableFuture().join();
+        await(forwarded, deadline, "the receiver of a forward has not answered");
         // after the last session has ended
         loops.forEach((executor, loop) -> executor.submit(loop::close).awaitUninterruptibly());
-        awaitPendingWrites(Math.max(deadline, System.nanoTime() + MIN_WAIT_FOR_WRITES_NANOS));
+        await(
+                node.pendingWrites().finished(),
+                Math.max(deadline, System.nanoTime() + MIN_WAIT_FOR_WRITES_NANOS),
+                "some sessions or wills were not stored");
         current.acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
         if (sharedLoops == null) {
             current.workers.close();
@@ -252,11 +297,11 @@ public final class MqttServer implements AutoCloseable {
         channel.pipeline().fireUserEventTriggered(EndRequest.STOP);
     }
 
-    private void awaitPendingWrites(long deadline) {
+    private static void await(CompletionStage<Void> work, long deadline, String otherwise) {
         try {
-            node.pendingWrites().finished().toCompletableFuture().get(remaining(deadline), TimeUnit.NANOSECONDS);
+            work.toCompletableFuture().get(remaining(deadline), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("gateway stops, but some sessions or wills were not stored in time", e);
+            LOG.warn("gateway stops, but {} in time", otherwise, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

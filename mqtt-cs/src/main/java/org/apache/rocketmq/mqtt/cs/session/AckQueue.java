@@ -30,6 +30,7 @@ final class AckQueue {
         private final int packetId;
         private boolean answered;
         private int reasonCode;
+        private String reason = "";
         private @Nullable PendingAck next;
 
         private PendingAck(int packetId) {
@@ -42,7 +43,8 @@ final class AckQueue {
         }
 
         /** The message is refused. Only for clients of MQTT 5.0: others would take it for stored. */
-        void refused(int why) {
+        void refused(int why, String text) {
+            reason = connection.client().requested().reasonFor(text, 0);
             answer(why);
         }
 
@@ -71,7 +73,7 @@ final class AckQueue {
             if (first == null) {
                 last = null;
             }
-            connection.send(new Ack(type, ack.packetId, ack.reasonCode));
+            connection.send(new Ack(type, ack.packetId, ack.reasonCode, ack.reason));
         }
     }
 

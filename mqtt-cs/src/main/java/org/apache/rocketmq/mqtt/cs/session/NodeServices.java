@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
@@ -15,6 +17,8 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 public record NodeServices(
         ConnectSettings settings,
         Ports ports,
+        DevicePorts devices,
+        AutoSubscriptions autoSubscriptions,
         PublishStore store,
         Permissions permissions,
         SessionMeters meters,
@@ -30,7 +34,13 @@ public record NodeServices(
         NodeEvents events,
         Observation observer) {
 
+    /** With only what MQTT itself offers. */
     public static NodeServices of(ConnectSettings settings, Ports ports) {
+        return of(settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
+    }
+
+    public static NodeServices of(
+            ConnectSettings settings, Ports ports, DevicePorts devices, AutoSubscriptions autoSubscriptions) {
         SessionMeters meters = new SessionMeters(ports.meters());
         PendingWrites pendingWrites = new PendingWrites(meters.writeFailed);
         OverloadMonitor overload = new OverloadMonitor(settings.overload(), ports.meters());
@@ -40,6 +50,7 @@ public record NodeServices(
         PublishStore store = new PublishStore(
                 overload.measure(ports.store()),
                 ports.retained(),
+                devices,
                 ports.pauses(),
                 ports.meters(),
                 settings.hasStatistics());
@@ -53,6 +64,8 @@ public record NodeServices(
         return new NodeServices(
                 settings,
                 ports,
+                devices,
+                autoSubscriptions,
                 store,
                 permissions,
                 meters,

@@ -4,9 +4,12 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.Future;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
+import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.group.OrderBy;
@@ -18,6 +21,16 @@ final class PendingSubscribe {
     private final int packetId;
     /** For shared subscriptions. */
     final OrderBy order;
+    /** For replays; null if the packet has none. */
+    final @Nullable String offset;
+
+    /** Gets the answer in place of the client, if the server subscribes for it; otherwise null. */
+    @Nullable
+    Consumer<SubAck> onAnswer;
+
+    /** Why the last request with a reason was refused. */
+    String reason = "";
+
     /** The topic filters in the order of the packet. */
     final List<Request> requests;
 
@@ -81,10 +94,19 @@ final class PendingSubscribe {
         this.onDecided = onDecided;
         this.packetId = packet.packetId();
         this.order = OrderBy.wantedBy(packet.userProperties());
+        this.offset = offsetIn(packet);
         this.requests = packet.requests().stream()
                 .map(wanted -> new Request(this, wanted))
                 .toList();
         this.undecided = requests.size();
+    }
+
+    static @Nullable String offsetIn(Subscribe packet) {
+        return packet.userProperties().stream()
+                .filter(each -> each.name().equals(ReplayFilter.OFFSET))
+                .map(UserProperty::value)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
@@ -92,14 +114,16 @@ final class PendingSubscribe {
      *
      * @param hidesDenials whether the client is not told that it lacks a permission
      */
-    SubAck subAck(boolean hidesDenials) {
+    SubAck subAck(boolean hidesDenials, PacketProperties requested) {
+        boolean isHidden = hidesDenials && requests.stream().anyMatch(each -> each.code == ReasonCode.NOT_AUTHORIZED);
         return new SubAck(
                 packetId,
                 requests.stream()
                         .map(request -> hidesDenials && request.code == ReasonCode.NOT_AUTHORIZED
                                 ? ReasonCode.UNSPECIFIED_ERROR
                                 : request.code)
-                        .toList());
+                        .toList(),
+                isHidden ? "" : requested.reasonFor(reason, requests.size()));
     }
 
     void cancelTimeout() {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -266,17 +267,21 @@ final class PublishFlow {
     }
 
     private void refuse(Publish publish, Refusal refusal) {
-        boolean overLimit = refusal.kind() == Refusal.Kind.OVER_LIMIT;
+        boolean isDenied = refusal.kind() == Refusal.Kind.NOT_AUTHORIZED;
+        String reason = refusal.kind() == Refusal.Kind.UNSUPPORTED ? refusal.detail() : "";
         if (connection.client().dialect().isMqtt5()) {
-            int reasonCode = overLimit ? ReasonCode.TOPIC_NAME_INVALID : ReasonCode.NOT_AUTHORIZED;
+            int reasonCode = isDenied ? ReasonCode.NOT_AUTHORIZED : ReasonCode.TOPIC_NAME_INVALID;
             switch (publish.qos()) {
                 case AT_MOST_ONCE -> {} // has no answer
-                case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode);
-                case EXACTLY_ONCE -> refuse(publish, pubRecs.add(publish.packetId()), reasonCode);
+                case AT_LEAST_ONCE -> pubAcks.add(publish.packetId()).refused(reasonCode, reason);
+                case EXACTLY_ONCE -> refuse(publish, pubRecs.add(publish.packetId()), reasonCode, reason);
             }
         } else { // MQTT 3.1.1 has no answer for it [MQTT-3.3.5-2]
             connection.close(
-                    overLimit ? DisconnectReason.OVER_LIMIT : DisconnectReason.NOT_AUTHORIZED, refusal.detail());
+                    refusal.kind() == Refusal.Kind.OVER_LIMIT
+                            ? DisconnectReason.OVER_LIMIT
+                            : DisconnectReason.NOT_AUTHORIZED,
+                    refusal.detail());
         }
     }
 
@@ -374,7 +379,9 @@ final class PublishFlow {
         meters.notStored(message, fault);
         traceFailure(message, fault);
         if (ack != null && canSayRefused(message, fault)) {
-            refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED);
+            // Other refusals name brokers.
+            boolean isTold = DelayedTopic.isOne(message.topic());
+            refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED, isTold ? GatewayException.plainText(fault) : "");
         } else if (ack != null) { // the client sends the message again on its next connection [MQTT-4.8.0-2]
             connection.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
         }
@@ -397,16 +404,16 @@ final class PublishFlow {
      */
     private boolean canSayRefused(Message message, Throwable fault) {
         return connection.client().dialect().isMqtt5()
-                && !message.retain()
+                && (!message.retain() || DelayedTopic.isOne(message.topic()))
                 && GatewayException.of(fault).category() == Category.REFUSED;
     }
 
     /** Refuses a message. The packet id of one of QoS 2 is free then [MQTT5-4.3.3-9]. */
-    private void refuse(Publish publish, PendingAck ack, int reasonCode) {
+    private void refuse(Publish publish, PendingAck ack, int reasonCode, String reason) {
         if (publish.qos() == Qos.EXACTLY_ONCE) {
-            forget(publish.packetId(), () -> ack.refused(reasonCode));
+            forget(publish.packetId(), () -> ack.refused(reasonCode, reason));
         } else {
-            ack.refused(reasonCode);
+            ack.refused(reasonCode, reason);
         }
     }
 

@@ -3,19 +3,28 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
+import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -49,6 +58,9 @@ final class Session {
     private @Nullable Future<?> startTimeout;
 
     private boolean accepted;
+
+    /** They fail if the session ends before its answer. */
+    private List<CompletableFuture<Void>> operatorRequests = List.of();
 
     /** Is told that the CONNACK is sent and the session is ready for the client's packets. */
     interface StartListener {
@@ -123,16 +135,23 @@ final class Session {
         if (!state.positions().containsKey(directQueue)) { // a plug-in may not store it with the claim
             writer.queueStarted(directQueue, now);
         }
-        startTimeout = connection.schedule(this::refuse, node.settings().metadataTimeout());
+        startTimeout = connection.schedule(
+                () -> refuse("the metadata does not store the session"),
+                node.settings().metadataTimeout());
         if (owned.claimed().isPresent()) {
+            boolean isKnownToClient = !state.positions().containsKey(SubscriptionEditor.OF_UNKNOWN_CLIENT);
+            if (!isKnownToClient) {
+                QueueName mark = SubscriptionEditor.OF_UNKNOWN_CLIENT;
+                writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
+            }
             Absence absence = new Absence(queues, ownership.owner());
             absence.end(
-                    () -> writer.flush(() -> {
+                    () -> writer.flush(() -> subscribeAutomatically(state, () -> {
                         events.connected();
-                        accept(true, answer); // [MQTT-3.2.2-2]
+                        accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
                         resume(state, directQueue, now, absence);
                         listener.started(true);
-                    }),
+                    })),
                     fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
         } else {
             StartPoint from = state.positions().getOrDefault(directQueue, now);
@@ -142,10 +161,77 @@ final class Session {
     }
 
     private void begin(QueueName directQueue, StartPoint from, PacketProperties answer, StartListener listener) {
-        events.connected();
-        delivery.subscribe(directQueue, from, Qos.EXACTLY_ONCE);
-        accept(false, answer); // [MQTT-3.2.2-3]
-        listener.started(false);
+        subscribeAutomatically(SessionState.EMPTY, () -> {
+            events.connected();
+            delivery.subscribe(directQueue, from, Qos.EXACTLY_ONCE);
+            accept(false, answer); // [MQTT-3.2.2-3]
+            listener.started(false);
+        });
+    }
+
+    /** Precedes the CONNACK, so that a client that counts as connected gets all messages. */
+    private void subscribeAutomatically(SessionState stored, Runnable then) {
+        List<Subscription> missing = node.autoSubscriptions().of(client().person());
+        missing.removeIf(each -> stored.subscriptions().containsKey(each.filter()));
+        if (missing.isEmpty()) {
+            then.run();
+            return;
+        }
+        subscribes.subscribeForServer(missing, answer -> {
+            if (answer.codes().contains(ReasonCode.UNSPECIFIED_ERROR)) {
+                refuse("it cannot get the subscriptions of autoSubscribe");
+            } else {
+                then.run();
+            }
+        });
+    }
+
+    /** See {@link SubscriptionEditor}. An existing subscription keeps its options. */
+    CompletionStage<Void> subscribeForOperator(TopicFilter filter, Qos qos) {
+        SubscriptionState existing = subscriptions.find(filter);
+        Subscription wanted = new Subscription(
+                filter,
+                qos,
+                existing == null ? SubscriptionOptions.NONE : existing.wanted.options(),
+                Subscription.RetainHandling.IF_NEW);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        operatorRequests = Stream.concat(operatorRequests.stream().filter(each -> !each.isDone()), Stream.of(done))
+                .toList();
+        subscribes.subscribeForServer(List.of(wanted), answer -> {
+            if (answer.hasFailure()) {
+                done.completeExceptionally(
+                        new GatewayException(Category.REFUSED, "filter: " + filter + ": " + whyRefused(answer)));
+            } else {
+                done.complete(null);
+            }
+        });
+        return done;
+    }
+
+    private static String whyRefused(SubAck answer) {
+        return !answer.reason().isEmpty()
+                ? answer.reason()
+                : switch (answer.codes().get(0)) {
+                    case ReasonCode.NOT_AUTHORIZED -> "denied (expected: an access rule lets the client subscribe)";
+                    case ReasonCode.UNSPECIFIED_ERROR -> "not granted (expected: a broker with light queues)";
+                    default -> "over a limit of the client (expected: see the log)";
+                };
+    }
+
+    /** @return whether the client had the subscription */
+    CompletionStage<Boolean> unsubscribeForOperator(TopicFilter filter) {
+        boolean existed = subscriptions.unsubscribe(List.of(filter)).contains(ReasonCode.SUCCESS);
+        return writer.flush().handle((stored, fault) -> {
+            if (fault != null) {
+                throw notConnected(client().id());
+            }
+            return existed;
+        });
+    }
+
+    static GatewayException notConnected(ClientId client) {
+        return new GatewayException(
+                Category.RETRY, "client " + client + " is connecting or leaving (expected: try again)");
     }
 
     /** @param now where queues start that have no stored position */
@@ -169,10 +255,10 @@ final class Session {
         connection.send(new ConnAck(ReturnCode.ACCEPTED, sessionPresent, answer)); // the first packet [MQTT-3.2.0-1]
     }
 
-    private void refuse() {
+    private void refuse(String why) {
         node.connectionLimiter().forgive(client().id());
         connection.send(new ConnAck(ReturnCode.SERVER_UNAVAILABLE));
-        connection.close(DisconnectReason.UNAVAILABLE, "the metadata does not store the session");
+        connection.close(DisconnectReason.UNAVAILABLE, why);
     }
 
     private void cancelStartTimeout() {
@@ -253,6 +339,7 @@ final class Session {
             delivery.close(); // first, so that no subscription has to search its part in a long list
             subscriptions.close();
             subscribes.close();
+            operatorRequests.forEach(each -> each.completeExceptionally(notConnected(client().id())));
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
             ownership.end(unwritten, reason, accepted, newExpirySeconds);
         }

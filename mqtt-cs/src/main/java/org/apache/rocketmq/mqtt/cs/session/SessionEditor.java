@@ -72,25 +72,47 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                 .thenCompose(claimed -> release(claimed, unwritten -> List.of()));
     }
 
-    /** Fails with REFUSED if the client has no session. */
-    CompletionStage<Void> move(ClientId client, Target target, long expirySeconds) {
-        return move(new ClaimRequest(client, false, expirySeconds, null, Map.of()), target, ATTEMPTS);
+    /** What is changed in a session. May be called twice; throws a {@link GatewayException} to refuse. */
+    @FunctionalInterface
+    interface Edit {
+        /** @param isNew whether the session was created for this change */
+        List<SessionChange> changesOf(SessionState state, boolean isNew);
     }
 
-    private CompletionStage<Void> move(ClaimRequest request, Target target, int attempts) {
+    /** Fails with REFUSED if the client has no session. */
+    CompletionStage<Void> move(ClientId client, Target target, long expirySeconds) {
+        return edit(
+                new ClaimRequest(client, false, expirySeconds, null, Map.of()),
+                false,
+                (state, isNew) -> target.changesOf(state));
+    }
+
+    /** @param creates if false, fails with REFUSED if the client has no session */
+    CompletionStage<Void> edit(ClaimRequest request, boolean creates, Edit edit) {
+        return edit(request, creates, edit, ATTEMPTS);
+    }
+
+    private CompletionStage<Void> edit(ClaimRequest request, boolean creates, Edit edit, int attempts) {
         return claim(request).thenCompose(claimed -> {
-            if (!claimed.isPresent()) { // it has just ended, and the claim has created an empty one
+            if (!claimed.isPresent() && !creates) { // it has just ended, and the claim has created an empty one
                 return release(claimed, unwritten -> List.of(new SessionChange.ExpiresAfter(0)))
                         .thenCompose(released -> failed(Category.REFUSED, request, "it has ended"));
             }
-            return writeAndRelease(claimed, target).exceptionallyCompose(fault -> {
+            List<SessionChange> changes;
+            try {
+                changes = edit.changesOf(claimed.state(), !claimed.isPresent());
+            } catch (GatewayException e) {
+                return release(claimed, unwritten -> unwritten)
+                        .thenCompose(released -> CompletableFuture.failedStage(e));
+            }
+            return writeAndRelease(claimed, changes, edit).exceptionallyCompose(fault -> {
                 GatewayException why = GatewayException.of(fault);
                 if (why.category() != Category.REFUSED) {
                     return CompletableFuture.failedStage(why);
                 }
                 // The client has connected between the claim and the write.
                 return attempts > 1
-                        ? move(request, target, attempts - 1)
+                        ? edit(request, creates, edit, attempts - 1)
                         : failed(Category.RETRY, request, "the client connects again and again; ban it first");
             });
         });
@@ -98,24 +120,24 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
 
     private static CompletionStage<Void> failed(Category category, ClaimRequest request, String why) {
         return CompletableFuture.failedStage(
-                new GatewayException(category, "the session of " + request.client() + " was not moved: " + why));
+                new GatewayException(category, "the session of " + request.client() + " was not changed: " + why));
     }
 
     /** Changes that go with the release would be dropped without an error after a later claim. */
-    private CompletionStage<Void> writeAndRelease(Claimed claimed, Target target) {
-        List<SessionChange> changes = target.changesOf(claimed.state());
+    private CompletionStage<Void> writeAndRelease(Claimed claimed, List<SessionChange> changes, Edit edit) {
         CompletionStage<Void> written = PortCall.invoke(() -> sessions().write(claimed.claim(), changes));
         return written.handle((done, fault) -> fault == null)
-                .thenCompose(isMoved ->
-                        release(claimed, unwritten -> isMoved ? movedAgain(claimed, unwritten, target) : unwritten))
+                .thenCompose(isChanged -> release(
+                        claimed, unwritten -> isChanged ? editedAgain(claimed, unwritten, changes, edit) : unwritten))
                 .thenCompose(released -> written);
     }
 
-    /** The last changes of the connection count for the queues that are not moved. */
-    private static List<SessionChange> movedAgain(Claimed claimed, List<SessionChange> unwritten, Target target) {
+    /** The last changes of the connection count for what is not edited. */
+    private static List<SessionChange> editedAgain(
+            Claimed claimed, List<SessionChange> unwritten, List<SessionChange> first, Edit edit) {
         List<SessionChange> changes = new ArrayList<>(unwritten);
         if (!changes.isEmpty()) {
-            changes.addAll(target.changesOf(claimed.state().after(unwritten)));
+            changes.addAll(edit.changesOf(claimed.state().after(first).after(unwritten), false));
         }
         return changes;
     }

@@ -4,7 +4,11 @@ package org.apache.rocketmq.mqtt.cs.session;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
@@ -37,18 +41,33 @@ final class SubscribeChecks {
     }
 
     /**
+     * @param code reason code for the SUBACK
+     * @param reason for the client; empty if the code says enough
+     */
+    record Verdict(int code, String reason) {
+        static final Verdict ALLOWED = new Verdict(ReasonCode.SUCCESS, "");
+
+        boolean isAllowed() {
+            return code == ReasonCode.SUCCESS;
+        }
+    }
+
+    /**
      * Checks whether the client may subscribe to the filter, or change the QoS of the subscription.
      *
      * @param order for a shared subscription
-     * @return reason code for the SUBACK; {@link ReasonCode#SUCCESS} if it may
+     * @param offset for a replay
      */
-    int check(ConnectedClient client, Subscription requested, OrderBy order) {
+    Verdict check(ConnectedClient client, Subscription requested, OrderBy order, @Nullable String offset) {
         TopicFilter filter = requested.filter();
-        TopicFilter topics = filter.withoutGroup();
-        if (topics == null) {
-            LOG.debug(
-                    "client={} filter={} refused (expected: $share/NAME/FILTER or $queue/FILTER)", client.id(), filter);
-            return ReasonCode.TOPIC_FILTER_INVALID;
+        TopicFilter topics = topicsOf(filter);
+        String fault = SpecialTopics.faultOfSubscription(filter, offset);
+        if (fault != null || topics == null) {
+            return new Verdict(
+                    ReasonCode.TOPIC_FILTER_INVALID,
+                    permissions
+                            .unsupported(client.id(), filter.value(), String.valueOf(fault))
+                            .detail());
         }
         if (filter.isShared() && order.isTooLong()) {
             LOG.debug(
@@ -57,15 +76,45 @@ final class SubscribeChecks {
                     filter,
                     order.name().length(),
                     OrderBy.MAX_LENGTH);
-            return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+            return new Verdict(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "");
         }
         Refusal refusal = permissions.subscribe(client.person(), topics, requested.qos());
-        if (isAllowed(client, filter, refusal)) {
-            return ReasonCode.SUCCESS;
+        if (!isAllowed(client, filter, refusal)) {
+            return new Verdict(
+                    refusal != null && refusal.kind() == Refusal.Kind.OVER_LIMIT
+                            ? ReasonCode.TOPIC_FILTER_INVALID
+                            : ReasonCode.NOT_AUTHORIZED,
+                    "");
         }
-        return refusal != null && refusal.kind() == Refusal.Kind.OVER_LIMIT
-                ? ReasonCode.TOPIC_FILTER_INVALID
-                : ReasonCode.NOT_AUTHORIZED;
+        return isReplayDenied(client, filter, topics, requested.qos())
+                ? new Verdict(ReasonCode.NOT_AUTHORIZED, "no access rule allows this replay (expected: allow replay)")
+                : Verdict.ALLOWED;
+    }
+
+    /** Without the prefix of a group or replay; null if a part is missing. */
+    private static @Nullable TopicFilter topicsOf(TopicFilter filter) {
+        ReplayFilter replay = ReplayFilter.of(filter);
+        return replay == null ? filter.withoutGroup() : replay.topics();
+    }
+
+    private boolean isReplayDenied(ConnectedClient client, TopicFilter filter, TopicFilter topics, Qos qos) {
+        return ReplayFilter.isOne(filter.value()) && permissions.replay(client.person(), topics, qos) != null;
+    }
+
+    /** Counts and logs that the gateway has no room for a replay. @return the reason for the client */
+    String noRoomForReplay(ClientId client) {
+        return permissions
+                .reached(Limit.REPLAYS, client, "too many replays on this gateway (expected: at most maxReplays)")
+                .detail();
+    }
+
+    /** Like {@link #hasRoomFor}, for the session of an absent client. */
+    boolean fitsIn(SessionState state, TopicFilter filter) {
+        int characters = state.subscriptions().keySet().stream()
+                .mapToInt(each -> each.value().length())
+                .sum();
+        return state.subscriptions().size() < maxFilters
+                && characters + filter.value().length() <= MAX_STORED_CHARACTERS;
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */
@@ -91,8 +140,12 @@ final class SubscribeChecks {
     Set<TopicFilter> findForbidden(ConnectedClient client, Map<TopicFilter, Qos> subscriptions) {
         Set<TopicFilter> forbidden = new HashSet<>(0);
         subscriptions.forEach((filter, qos) -> {
-            TopicFilter topics = filter.withoutGroup(); // null for "$queue/", which earlier builds have stored
-            if (topics == null || permissions.resume(client.person(), topics, qos) != null) {
+            TopicFilter topics = topicsOf(filter);
+            if (topics == null
+                    || SpecialTopics.faultOfSubscription(filter, null)
+                            != null // earlier builds have stored such filters
+                    || permissions.resume(client.person(), topics, qos) != null
+                    || isReplayDenied(client, filter, topics, qos)) {
                 forbidden.add(filter);
             }
         });

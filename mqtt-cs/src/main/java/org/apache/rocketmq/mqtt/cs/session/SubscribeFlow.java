@@ -6,13 +6,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
+import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.RetainedSender;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
@@ -98,6 +101,21 @@ final class SubscribeFlow {
     void onSubscribe(Subscribe packet) {
         PendingSubscribe pending =
                 queued == null || queued.isEmpty() ? new PendingSubscribe(packet, this::readRetained) : queued.remove();
+        start(pending);
+    }
+
+    /**
+     * Subscribes for the client, which gets no SUBACK.
+     *
+     * @param onAnswer called before the first message is sent, unless the session ends
+     */
+    void subscribeForServer(List<Subscription> wanted, Consumer<SubAck> onAnswer) {
+        PendingSubscribe pending = new PendingSubscribe(new Subscribe(0, wanted, List.of()), this::readRetained);
+        pending.onAnswer = onAnswer;
+        start(pending);
+    }
+
+    private void start(PendingSubscribe pending) {
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
         subscriptions.subscribe(pending);
@@ -166,7 +184,12 @@ final class SubscribeFlow {
         }
         unanswered.remove();
         answering = true;
-        answer(next.subAck(settings.protocol().hidesDenials()));
+        if (next.onAnswer == null) {
+            answer(next.subAck(
+                    settings.protocol().hidesDenials(), connection.client().requested()));
+        } else {
+            next.onAnswer.accept(next.subAck(false, PacketProperties.NONE));
+        }
         events.subscribed(next);
         // after each SUBSCRIBE, even if the subscription existed [MQTT-3.8.4-3]
         Objects.requireNonNull(next.retained).send();

@@ -3,12 +3,16 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.cs.deliver.QueueSubscription;
+import org.apache.rocketmq.mqtt.cs.deliver.ReplaySource;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.session.PendingSubscribe.Request;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +31,14 @@ final class SubscriptionState {
     /** Null unless the subscription is shared and the client has joined its group. */
     @Nullable
     SharedSubscription share;
+
+    /** Null unless the subscription is a replay that has started. */
+    @Nullable
+    ReplaySource replay;
+
+    /** Where a new replay starts, as the client has written it; null for other subscriptions. */
+    @Nullable
+    String replayFrom;
 
     /** Whether the route of this node exists. */
     boolean routed;
@@ -84,9 +96,22 @@ final class SubscriptionState {
     }
 
     /** The change that stores the latest request. The caller must write it and then call {@link #written}. */
-    SessionChange change(QueueName queue, StartPoint from) {
+    SessionChange change(LightQueues queues, StartPoint from) {
         stored = null;
-        return new SessionChange.Subscribed(filter, wanted.qos(), queue, from, wanted.options());
+        return new SessionChange.Subscribed(filter, wanted.qos(), queueOf(filter, queues), from, wanted.options());
+    }
+
+    /** The name under which a session stores its position for a filter. */
+    static QueueName queueOf(TopicFilter filter, LightQueues queues) {
+        return ReplayFilter.isOne(filter.value()) ? ReplayFilter.queueOf(filter) : queues.queueOf(filter);
+    }
+
+    /** Where the subscription starts if the session ends before it is granted. */
+    StartPoint unfinishedStart(LightQueues queues) {
+        if (replayFrom != null) {
+            return ReplayPosition.parse(replayFrom, System.currentTimeMillis()).stored();
+        }
+        return filter.isShared() ? StartPoint.EARLIEST : queues.recentPoint();
     }
 
     /** @param done whether the request is stored; a later one may still be written */
@@ -103,6 +128,8 @@ final class SubscriptionState {
             delivery.grant(wanted);
         } else if (share != null) {
             share.grant(wanted);
+        } else if (replay != null) {
+            replay.grant(wanted);
         }
         return isDelivering();
     }
@@ -116,6 +143,8 @@ final class SubscriptionState {
             delivery.confirmed();
         } else if (share != null) {
             share.confirmed();
+        } else if (replay != null) {
+            replay.confirmed();
         }
     }
 
@@ -125,6 +154,6 @@ final class SubscriptionState {
     }
 
     boolean isDelivering() {
-        return delivery != null || share != null;
+        return delivery != null || share != null || replay != null;
     }
 }

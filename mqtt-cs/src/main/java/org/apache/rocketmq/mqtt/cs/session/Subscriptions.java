@@ -17,6 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -33,6 +35,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.ReplaySource;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
 import org.apache.rocketmq.mqtt.cs.group.GroupName;
@@ -129,7 +132,7 @@ final class Subscriptions {
         state.subscriptions().forEach((filter, qos) -> {
             if (!forbidden.contains(filter)) {
                 SubscriptionState subscription =
-                        add(new Subscription(filter, qos, state.optionsOf(filter), RetainHandling.NEVER));
+                        add(new Subscription(filter, qos, state.optionsOf(filter), RetainHandling.NEVER), null);
                 subscription.resumed();
                 if (filter.isShared()) {
                     join(
@@ -138,8 +141,14 @@ final class Subscriptions {
                             fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
                     return;
                 }
-                QueueName queue = queues.queueOf(filter);
+                QueueName queue = SubscriptionState.queueOf(filter, queues);
                 StartPoint from = state.positions().getOrDefault(queue, now);
+                if (ReplayFilter.isOne(filter.value())) {
+                    subscription.replay = delivery.replay(subscription.wanted, ReplayPosition.ofStored(from));
+                    subscription.replay.resume(state.inflight());
+                    meters.subscriptions.up();
+                    return;
+                }
                 subscription.delivery = delivery.resume(queue, from, absence, qos);
                 subscription.delivery.grant(subscription.wanted);
                 meters.subscriptions.up();
@@ -186,12 +195,14 @@ final class Subscriptions {
             Request request, Map<SubscriptionState, List<Request>> changed, List<SubscriptionState> unrouted) {
         Subscription wanted = request.wanted;
         SubscriptionState existing = subscriptions.get(wanted.filter());
-        int refusal = checks.check(connection.client(), wanted, request.packet.order);
-        if (refusal != SUCCESS) {
-            if (existing != null) {
+        SubscribeChecks.Verdict verdict =
+                checks.check(connection.client(), wanted, request.packet.order, request.packet.offset);
+        if (!verdict.isAllowed()) {
+            if (existing != null && request.packet.onAnswer == null) {
                 withdraw(existing); // the request was to replace it [MQTT-3.8.4-3]
             }
-            decide(request, refusal);
+            request.packet.reason = verdict.reason().isEmpty() ? request.packet.reason : verdict.reason();
+            decide(request, verdict.code());
         } else if (existing != null) {
             existing.addRequest(request);
             events.replaced(existing.wanted, wanted);
@@ -202,11 +213,13 @@ final class Subscriptions {
                 existing.waiting.add(request);
             }
         } else if (checks.hasRoomFor(connection.client(), wanted.filter(), subscriptions.size(), characters)) {
-            SubscriptionState subscription = add(wanted);
+            SubscriptionState subscription = add(wanted, request.packet.offset);
             subscription.waiting.add(request);
             subscription.addRequest(request);
             request.isNew = true;
-            if (writer.isStored() && canStartBeforeRoute(wanted.filter())) {
+            if (subscription.replayFrom != null) {
+                startReplay(subscription, subscription.replayFrom);
+            } else if (writer.isStored() && canStartBeforeRoute(wanted.filter())) {
                 subscription.startsBeforeRoute = true;
                 unrouted.add(subscription);
             } else {
@@ -222,11 +235,50 @@ final class Subscriptions {
         return !filter.isShared() && !routes.mayHave(filter) && queues.canDeliver();
     }
 
-    private SubscriptionState add(Subscription requested) {
+    /** @param offset for a replay */
+    private SubscriptionState add(Subscription requested, @Nullable String offset) {
         SubscriptionState subscription = new SubscriptionState(requested);
+        ReplayFilter replay = ReplayFilter.of(requested.filter());
+        subscription.replayFrom = replay == null ? null : replay.start(offset);
         subscriptions.put(subscription.filter, subscription);
         characters += subscription.filter.value().length();
         return subscription;
+    }
+
+    /** A replay needs no route: it reads no light queue. */
+    private void startReplay(SubscriptionState subscription, String start) {
+        TopicFilter topics =
+                Objects.requireNonNull(ReplayFilter.of(subscription.filter)).topics();
+        subscription.step = NO_START_POINT;
+        connection.call(
+                () -> loop.node().devices().replays().start(topics, start),
+                from -> replay(subscription, from),
+                fault -> {
+                    if (GatewayException.of(fault).category() == Category.REFUSED) {
+                        explain(subscription, GatewayException.plainText(fault));
+                    }
+                    failed(subscription, fault, () -> startReplay(subscription, start));
+                });
+    }
+
+    private void replay(SubscriptionState subscription, ReplayPosition from) {
+        if (!subscription.ended) {
+            ReplaySource source = delivery.replay(subscription.wanted, from);
+            if (!source.open()) {
+                delivery.endReplay(source);
+                remove(subscription);
+                explain(subscription, checks.noRoomForReplay(connection.client().id()));
+                decideAll(subscription, QUOTA_EXCEEDED);
+                return;
+            }
+            subscription.replay = source;
+            meters.subscriptions.up();
+        }
+        store(subscription, from.stored(), () -> decideAll(subscription, SUCCESS));
+    }
+
+    private static void explain(SubscriptionState subscription, String reason) {
+        subscription.waiting.forEach(request -> request.packet.reason = reason);
     }
 
     /** @param order for a shared subscription */
@@ -273,7 +325,7 @@ final class Subscriptions {
      */
     private void join(SubscriptionState subscription, OrderBy order, Consumer<Throwable> onFailure) {
         GroupName name = Objects.requireNonNull(GroupName.of(subscription.filter)); // SubscribeChecks has checked it
-        LocalGroup group = loop.node().groups().open(name, GroupOwnership.servicesOf(loop));
+        LocalGroup group = loop.node().groups().open(name, loop.forGroups());
         events.joinsGroup(subscription.filter);
         SharedSubscription joining = delivery.share(group, subscription.wanted);
         if (!subscription.waiting.isEmpty()) {
@@ -370,7 +422,7 @@ final class Subscriptions {
         }
         Subscription written = subscription.wanted;
         subscription.step = "the metadata has not stored it";
-        writer.add(subscription.change(queues.queueOf(subscription.filter), from));
+        writer.add(subscription.change(queues, from));
         CompletionStage<Void> unused = writer.flushSoon().whenComplete((done, fault) -> {
             subscription.written(written, fault == null);
             then.run(); // even if the session ends, because the pending request must be removed
@@ -430,15 +482,16 @@ final class Subscriptions {
     /** For a packet that still waits when the session ends. {@link #storeUnfinished} must follow. */
     void subscribeAtEnd(Subscribe packet) {
         OrderBy order = OrderBy.wantedBy(packet.userProperties());
+        String offset = PendingSubscribe.offsetIn(packet);
         for (Subscription wanted : packet.requests()) {
-            if (checks.check(connection.client(), wanted, order) != SUCCESS) {
+            if (!checks.check(connection.client(), wanted, order, offset).isAllowed()) {
                 continue;
             }
             SubscriptionState existing = subscriptions.get(wanted.filter());
             if (existing != null) {
                 existing.wanted = wanted;
             } else if (checks.hasRoomFor(connection.client(), wanted.filter(), subscriptions.size(), characters)) {
-                add(wanted);
+                add(wanted, offset);
             }
         }
     }
@@ -453,8 +506,7 @@ final class Subscriptions {
         }
         for (SubscriptionState subscription : subscriptions.values()) {
             if (!subscription.isStored()) { // a position that was written before stays
-                StartPoint from = subscription.filter.isShared() ? StartPoint.EARLIEST : queues.recentPoint();
-                writer.add(subscription.change(queues.queueOf(subscription.filter), from));
+                writer.add(subscription.change(queues, subscription.unfinishedStart(queues)));
             }
         }
     }
@@ -490,7 +542,7 @@ final class Subscriptions {
     }
 
     private void storeEnd(TopicFilter filter) {
-        writer.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter)));
+        writer.add(new SessionChange.Unsubscribed(filter, SubscriptionState.queueOf(filter, queues)));
     }
 
     /** The client is leaving, so other members get the messages of its groups. A stored session stays subscribed. */
@@ -513,6 +565,8 @@ final class Subscriptions {
             delivery.unsubscribe(subscription.delivery);
         } else if (subscription.share != null) {
             subscription.share.stop();
+        } else if (subscription.replay != null) {
+            delivery.endReplay(subscription.replay);
         }
         if (subscription.isDelivering()) {
             meters.subscriptions.down();

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -40,8 +41,8 @@ final class PublishStoreTest {
 
     private final FakePorts fakes = new FakePorts();
     private final Map<String, Claim> claims = new HashMap<>();
-    private final PublishStore publishes =
-            new PublishStore(fakes.ports().store(), fakes.ports().retained(), fakes.stalls, fakes.meters, true);
+    private final PublishStore publishes = new PublishStore(
+            fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, true);
 
     @AfterEach
     void nothingIsKept() {
@@ -317,8 +318,8 @@ final class PublishStoreTest {
         assertThat(fakes.meters.count("mqtt_discard", "reason", "false_figures"))
                 .isEqualTo(1);
 
-        PublishStore without =
-                new PublishStore(fakes.ports().store(), fakes.ports().retained(), fakes.stalls, fakes.meters, false);
+        PublishStore without = new PublishStore(
+                fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, false);
         assertThat(isDone(append(without, message("c", "$SYS/broker/uptime", "own", 1, true))))
                 .isTrue();
         assertThat(stored()).containsExactly("1", "own");
@@ -326,8 +327,8 @@ final class PublishStoreTest {
 
     @Test
     void treatsExceptionsOfTheStoreAsFailures() {
-        PublishStore broken =
-                new PublishStore(fakes.ports().store(), new BrokenRetainedStore(), fakes.stalls, fakes.meters, true);
+        PublishStore broken = new PublishStore(
+                fakes.ports().store(), new BrokenRetainedStore(), DevicePorts.NONE, fakes.stalls, fakes.meters, true);
         assertThat(hasFailed(append(broken, retained("m")))).isTrue();
         assertThat(isDone(append(broken, message("c", "a", "m", 0, true)))).isTrue();
         assertThat(broken.waitingPublishers()).isZero();
@@ -347,7 +348,8 @@ final class PublishStoreTest {
                 return fakes.ports().retained().find(filter, after, maxBytes);
             }
         };
-        PublishStore beside = new PublishStore(fakes.ports().store(), former, fakes.stalls, fakes.meters, true);
+        PublishStore beside =
+                new PublishStore(fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true);
 
         assertThat(isDone(append(beside, retained("m")))).isTrue();
         assertThat(isDone(appendWill(beside, new DueWill(claim("c"), WILL), false)))

@@ -53,6 +53,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private final BackendContext context;
     private final ParentTopics parents;
+    private final ServiceReceipts receipts;
     /** By topic. Changed by the thread that reports routes. */
     private final Map<String, Demand> demands = new ConcurrentHashMap<>();
 
@@ -79,6 +80,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
             Scheduler scheduler,
             Meters meters) {
         this.parents = parents;
+        this.receipts = new ServiceReceipts(scheduler, meters);
         Executor owner = task -> scheduler.after(0, task);
         AgreedStartPoints starts = new AgreedStartPoints(bookmarks);
         ServiceTopics serviceTopics = new ServiceTopics(parents, directTopics);
@@ -86,6 +88,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 serviceTopics,
                 queues,
                 dispatcher,
+                receipts,
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
         this.context = new BackendContext(
@@ -105,6 +108,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         queues,
                         dispatcher,
                         new RetainedMessageWriter(retained, scheduler, meters),
+                        receipts,
                         routed),
                 new BackendContext.PullTerms(
                         pullHold.toMillis(),
@@ -112,6 +116,10 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         meters.counter("mqtt_feed_failures"),
                         meters.discard("feed_not_handled"),
                         new LogThrottle(System::nanoTime)));
+    }
+
+    public ServiceReceipts receipts() {
+        return receipts;
     }
 
     /** To be called when all stored routes are known. Completes when a node reads the messages to single clients. */

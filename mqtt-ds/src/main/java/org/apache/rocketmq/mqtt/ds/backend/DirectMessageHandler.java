@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
@@ -19,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles what must be found without a subscription to its RocketMQ topic: messages that address a single client, those
- * to be retained, and those outside their parent topic.
+ * to be retained or with receipts, and those outside their parent topic.
  */
 record DirectMessageHandler(
         ServiceTopics topics,
         QueueDirectory queues,
         LightQueueDispatcher dispatcher,
         RetainedMessageWriter retained,
+        ServiceReceipts receipts,
         RoutedMessageHandler subscribers)
         implements BackendMessageHandler {
 
@@ -40,7 +42,8 @@ record DirectMessageHandler(
     public PullFilter filter() {
         return PullFilter.sql(GatewayMark.SQL_IS_ABSENT + " AND (" + MessageProperties.TOPIC
                 + " IS NOT NULL OR " + MessageProperties.DISPATCH_LIST + " IS NOT NULL OR "
-                + MessageProperties.RETAIN + " = 'true' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL)");
+                + MessageProperties.RETAIN + " = 'true' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL OR "
+                + MessageProperties.SECOND_TOPIC + " IS NOT NULL OR " + ReceiptRequest.PROPERTY + " IS NOT NULL)");
     }
 
     @Override
@@ -51,6 +54,7 @@ record DirectMessageHandler(
     private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
         topics.parents().removeCopiedProperties(stored);
         CompletionStage<Void> done = retained.store(stored, queue.assignment())
+                .thenCombine(receipts.expect(stored, queue.assignment()), (kept, expected) -> null)
                 .thenCombine(deliver(stored, again, queue), (kept, delivered) -> null);
         return topics.isRoutedOutsideItsParent(stored)
                 ? done.thenCombine(subscribers.route(stored, again, queue), (first, routed) -> null)

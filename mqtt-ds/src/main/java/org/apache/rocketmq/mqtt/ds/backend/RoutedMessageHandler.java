@@ -23,6 +23,7 @@ record RoutedMessageHandler(
         ServiceTopics topics,
         QueueDirectory queues,
         LightQueueDispatcher dispatcher,
+        ServiceReceipts receipts,
         Meters.Counter noTopic,
         Meters.Counter invalidProperties)
         implements BackendMessageHandler {
@@ -48,9 +49,13 @@ record RoutedMessageHandler(
 
     private CompletionStage<Void> handle(MessageExt stored, boolean again, QueueDispatcher queue) {
         topics.parents().removeCopiedProperties(stored);
-        return topics.isRoutedOutsideItsParent(stored)
-                ? CompletableFuture.completedStage(null) // DirectMessageHandler routes it
-                : route(stored, again, queue);
+        if (topics.isRoutedOutsideItsParent(stored)) {
+            return CompletableFuture.completedStage(null); // DirectMessageHandler routes it
+        }
+        CompletionStage<Void> routed = route(stored, again, queue);
+        return topics.isFeedTopic(stored.getTopic()) // then that one looks for receipts, too
+                ? routed
+                : routed.thenCombine(receipts.expect(stored, queue.assignment()), (done, expected) -> null);
     }
 
     CompletionStage<Void> route(MessageExt stored, boolean again, QueueDispatcher queue) {

@@ -42,6 +42,7 @@ final class ClientTopics implements EventSink, RouteListener {
     private static final String UNSUBSCRIBED = "/unsubscribed";
     private static final String DEAD_LETTER = "/dead_letter";
     private static final String REFUSED = "/refused";
+    static final String RECEIPT = "/receipt";
 
     private final String gateway;
     private final SystemMessages messages;
@@ -81,7 +82,7 @@ final class ClientTopics implements EventSink, RouteListener {
     }
 
     private void count(String filter, int change) {
-        if (SystemTopics.showsClients(filter)) {
+        if (SystemTopics.showsClients(filter) && !filter.endsWith(RECEIPT)) {
             filters.addAndGet(change);
             AtomicInteger naming = optional.get(filter.substring(filter.lastIndexOf('/')));
             if (naming != null) {
@@ -139,8 +140,13 @@ final class ClientTopics implements EventSink, RouteListener {
         return SystemTopics.showsClients(filter) && (!optional.containsKey(suffix) || filter.endsWith(suffix));
     }
 
+    /** May be too long for a topic. */
+    static String topicOf(String gateway, ClientId client, String suffix) {
+        return SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(client.value()) + suffix;
+    }
+
     private CompletionStage<Void> publish(ClientId client, String suffix, JsonObject payload, String key) {
-        String topic = SystemTopics.CLIENTS + level(gateway) + "/clients/" + level(client.value()) + suffix;
+        String topic = topicOf(gateway, client, suffix);
         if (TopicName.fault(topic) != null) {
             failed.increment(); // the escaped client id is too long
             return CompletableFuture.completedStage(null);

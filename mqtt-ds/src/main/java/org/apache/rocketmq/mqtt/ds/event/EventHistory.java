@@ -55,6 +55,7 @@ final class EventHistory implements StoredClientEvents {
             answers.forEach(answer -> messages.addAll(answer.join()));
             Set<String> ids = new HashSet<>();
             return messages.stream()
+                    .filter(message -> !ReceiptJson.TYPE.equals(message.getTags()))
                     .map(message -> JsonParser.parseString(new String(message.getBody(), StandardCharsets.UTF_8))
                             .getAsJsonObject())
                     // other clients can have the same key, and an event can be stored twice

@@ -75,7 +75,11 @@ final class EventTopic implements EventSink {
 
     private Message message(ClientEvent event) {
         byte[] body = EventJson.write(event, gateway).getBytes(StandardCharsets.UTF_8);
-        Message message = new Message(topic, EventJson.typeOf(event), ClientKey.of(event.client()), body);
+        return message(EventJson.typeOf(event), ClientKey.of(event.client()), body);
+    }
+
+    Message message(String type, String key, byte[] body) {
+        Message message = new Message(topic, type, key, body);
         MessageClientIDSetter.setUniqID(message); // tools of RocketMQ 4.9 read the time of a message from its id
         return message;
     }
@@ -84,13 +88,18 @@ final class EventTopic implements EventSink {
         if (messages.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
+        return sendOnce(messages)
+                .thenCompose(unsent -> unsent.isEmpty() ? CompletableFuture.completedStage(null) : sendLater(unsent));
+    }
+
+    /** Never fails. @return the messages that must be sent again */
+    CompletionStage<List<Message>> sendOnce(List<Message> messages) {
         return queues().thenApply(queues -> batches(queues, messages))
                 .thenCompose(this::sendAll)
                 .exceptionally(fault -> {
                     warn(fault.toString());
                     return messages;
-                })
-                .thenCompose(unsent -> unsent.isEmpty() ? CompletableFuture.completedStage(null) : sendLater(unsent));
+                });
     }
 
     private CompletionStage<Void> sendLater(List<Message> messages) {

@@ -35,15 +35,18 @@ final class SystemMessages {
      */
     CompletionStage<Void> publish(
             TopicName topic, String payload, Qos qos, Predicate<TopicFilter> mayReceive, String key) {
+        return publish(new Message(topic, Payload.ofUtf8(payload), qos, false, null), mayReceive, key, false);
+    }
+
+    CompletionStage<Void> publish(Message message, Predicate<TopicFilter> mayReceive, String key, boolean mayBeStored) {
         Set<QueueName> queues = new LinkedHashSet<>();
-        routes.match(topic, filter -> {
+        routes.match(message.topic(), filter -> {
             if (mayReceive.test(filter)) {
                 queues.add(LmqNames.of(filter));
             }
         });
         return queues.isEmpty()
                 ? CompletableFuture.completedStage(null)
-                : store.store(
-                        new Message(topic, Payload.ofUtf8(payload), qos, false, null), queues, key, false, () -> true);
+                : store.store(message, queues, key, mayBeStored, () -> true);
     }
 }

@@ -79,7 +79,7 @@ public final class CopiedProperties {
         TopicName topic = MessageCodec.topicOf(stored);
         if (topic != null
                 && original.contains(part(TOPIC, topic.value().getBytes(StandardCharsets.UTF_8)))
-                && !belongsHere.test(topic)) {
+                && (!belongsHere.test(topic) || properties.containsKey(MessageProperties.SECOND_TOPIC))) {
             properties.remove(MessageProperties.TOPIC);
         }
     }

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public final class MessageCodec {
             String unique = uniqueKeyOf(key);
             GatewayMark.put(properties, unique);
             return unique;
+        }
+
+        /** Lets the message have the id that its receipts name. */
+        public void assignId(ReceiptRequest receipt) {
+            GatewayMark.put(properties, Reference.keyOf(receipt.messageId()));
         }
 
         public boolean isAtMostOnce() {
@@ -75,6 +81,10 @@ public final class MessageCodec {
                 MessageProperties.EMPTY, Boolean.toString(message.payload().isEmpty()));
         if (message.revision() > 0) {
             properties.put(MessageProperties.REVISION, Long.toString(message.revision()));
+        }
+        ReceiptRequest receipt = message.properties().receipt();
+        if (receipt != null) {
+            properties.put(MessageProperties.RECEIPT_OF, receipt.text());
         }
         byte[] body =
                 message.payload().isEmpty() ? EMPTY_BODY : message.payload().bytes();
@@ -154,8 +164,15 @@ public final class MessageCodec {
         if (inBody != 0) {
             return inBody < 0 ? null : validTopic(new String(bodyOf(stored), 0, inBody, StandardCharsets.UTF_8));
         }
-        String topic = stored.getUserProperty(MessageProperties.TOPIC);
+        String topic = topicProperty(stored);
         return validTopic(topic == null ? topicFromQueues(stored) : topic);
+    }
+
+    /** The MQTT topic that the properties name, which may not be valid; null if they name none. */
+    public static @Nullable String topicProperty(MessageExt stored) {
+        String topic = stored.getUserProperty(MessageProperties.TOPIC);
+        String second = topic == null ? stored.getUserProperty(MessageProperties.SECOND_TOPIC) : null;
+        return second == null ? topic : stored.getTopic() + (second.startsWith("/") ? "" : "/") + second;
     }
 
     private static @Nullable TopicName validTopic(String topic) {
@@ -207,7 +224,7 @@ public final class MessageCodec {
     }
 
     public static boolean hasTopicProperty(MessageExt stored) {
-        return stored.getUserProperty(MessageProperties.TOPIC) != null;
+        return topicProperty(stored) != null;
     }
 
     /** How often a message in a retry queue was sent to its client before; 0 in other queues. */
@@ -321,6 +338,9 @@ public final class MessageCodec {
         String level = stored.getUserProperty(MessageProperties.QOS);
         if (level == null) {
             level = extra.qosLevel();
+        }
+        if (level == null) {
+            level = stored.getUserProperty(MessageProperties.QOS_OF_APSARA);
         }
         return switch (level == null ? "" : level) {
             case "0" -> Qos.AT_MOST_ONCE;

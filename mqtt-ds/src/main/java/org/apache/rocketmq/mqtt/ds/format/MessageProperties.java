@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+
 /** Names of the RocketMQ message properties that carry MQTT data. rocketmq-mqtt uses the same names. */
 public final class MessageProperties {
 
@@ -9,6 +11,15 @@ public final class MessageProperties {
 
     /** The MQTT topic, unchanged. */
     public static final String TOPIC = "originMqttTopic";
+
+    /** Set by services of ApsaraMQ for MQTT instead of {@link #TOPIC}: the levels behind the RocketMQ topic. */
+    public static final String SECOND_TOPIC = "mqttSecondTopic";
+
+    /** Set by the same services instead of {@link #QOS}. */
+    static final String QOS_OF_APSARA = "qoslevel";
+
+    /** Set by gateways: the {@link ReceiptRequest}. Services set {@link ReceiptRequest#PROPERTY}. */
+    static final String RECEIPT_OF = "mqttReceiptOf";
 
     /** QoS of the PUBLISH packet: 0, 1 or 2. */
     public static final String QOS = "qosLevel";

@@ -10,12 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +64,21 @@ final class Mqtt5PropertyReader {
                 responseTopic(),
                 correlationData(),
                 userProperties(),
-                format != null);
+                format != null,
+                receipt());
+    }
+
+    private @Nullable ReceiptRequest receipt() {
+        String ofGateway = stored.getProperty(MessageProperties.RECEIPT_OF);
+        if (ofGateway != null && GatewayMark.isOn(stored)) {
+            return ReceiptRequest.parse(ofGateway);
+        }
+        String reference = ReceiptRequest.referenceOf(stored.getProperty(ReceiptRequest.PROPERTY));
+        if (reference == null) {
+            return null;
+        }
+        String key = Objects.requireNonNullElseGet(MessageCodec.uniqueKey(stored), stored::getMsgId);
+        return new ReceiptRequest(stored.getTopic() + '.' + key.replace(' ', '_'), reference);
     }
 
     private JsonObject objectIn(String json) {

@@ -11,11 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
@@ -52,6 +54,7 @@ public final class LmqMessageStore implements MessageStore {
     private final Meters.Timer storeLatency;
     private final Meters.Counter overflowCopies;
     private final Meters.Counter dispatched;
+    private final Meters.Counter lateAnswers;
     private final AtomicLong pendingBytes = new AtomicLong();
     private final ConcurrentMap<ClientId, PublisherSequence> sequences = new ConcurrentHashMap<>();
     private final Senders senders;
@@ -106,6 +109,7 @@ public final class LmqMessageStore implements MessageStore {
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
         this.dispatched = meters.counter("mqtt_store_dispatched");
+        this.lateAnswers = meters.discard("answer_late");
         meters.gauge("mqtt_store_pending_bytes", pendingBytes::get);
     }
 
@@ -138,6 +142,9 @@ public final class LmqMessageStore implements MessageStore {
 
     private CompletionStage<Void> append(
             Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
+        if (message.topic().isReply() && message.topic().value().startsWith(SpecialTopics.API_ANSWERS)) {
+            return answerApi(message, deduplication);
+        }
         if (message.topic().isReply()) {
             return answer(message, deduplication == null ? () -> true : deduplication.permit());
         }
@@ -153,6 +160,16 @@ public final class LmqMessageStore implements MessageStore {
                 storeLatency.recordNanos(System.nanoTime() - start);
             }
         });
+    }
+
+    /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
+    private CompletionStage<Void> answerApi(Message message, @Nullable Once deduplication) {
+        QueueName waiting = LmqNames.of(SpecialTopics.ALL_API_ANSWERS);
+        if (!queues.routedTo(message.topic()).contains(waiting)) {
+            lateAnswers.increment();
+            return CompletableFuture.completedStage(null);
+        }
+        return store(settings.dispatchTopic(), message, List.of(waiting), deduplication, null);
     }
 
     /** Passes an answer to a waiting producer. Uses memory like other messages, since brokers may be slow. */
@@ -216,6 +233,10 @@ public final class LmqMessageStore implements MessageStore {
             @Nullable Once deduplication,
             @Nullable PublishHistory history) {
         MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        ReceiptRequest receipt = message.properties().receipt();
+        if (receipt != null && deduplication == null) { // otherwise the id follows from the same key
+            encoded.assignId(receipt);
+        }
         List<List<QueueName>> portions = DispatchLists.portions(targets);
         if (!targets.isEmpty() && !senders.context().topics().hasLightQueues(parent)) {
             portions.add(0, List.of()); // backend services read the original, subscribers the copies

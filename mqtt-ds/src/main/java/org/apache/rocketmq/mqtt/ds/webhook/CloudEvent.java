@@ -11,18 +11,19 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 
 /**
- * An event in the structured JSON format of CloudEvents 1.0.
+ * An event, or a batch of events, in the structured JSON format of CloudEvents 1.0.
  *
  * @param id the same if the event is sent again
  * @param globalId also differs from those of other clusters, which count their events in the same way
  * @param millis when the event happened
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record CloudEvent(String id, String globalId, long millis, byte[] body) {
+record CloudEvent(String id, String globalId, long millis, String contentType, byte[] body) {
 
     static final String CONTENT_TYPE = "application/cloudevents+json; charset=utf-8";
 
     private static final int HASH_DIGITS = 16;
+    private static final String RECEIPT_TYPE = "org.apache.rocketmq.mqtt.receipt.v1";
     private static final String TYPE = "org.apache.rocketmq.mqtt.client.%s.v1";
 
     /**
@@ -38,20 +39,26 @@ record CloudEvent(String id, String globalId, long millis, byte[] body) {
             event.addProperty("specversion", "1.0");
             event.addProperty("id", id);
             event.addProperty("source", "/gateways/" + field(data, "gateway").getAsString());
-            event.addProperty("type", TYPE.formatted(field(data, "type").getAsString()));
-            event.addProperty("subject", field(data, "client").getAsString());
+            String type = field(data, "type").getAsString();
+            boolean isReceipt = type.equals("receipt");
+            event.addProperty("type", isReceipt ? RECEIPT_TYPE : TYPE.formatted(type));
+            event.addProperty(
+                    "subject", field(data, isReceipt ? "message" : "client").getAsString());
             event.addProperty("time", field(data, "time").getAsString());
             event.addProperty("datacontenttype", "application/json");
-            // integers of CloudEvents have only 32 bits; this text has the order of the events
-            event.addProperty(
-                    "sequence",
-                    "%019d-%019d"
-                            .formatted(
-                                    field(data, "epoch").getAsLong(),
-                                    field(data, "sequence").getAsLong()));
+            if (!isReceipt) {
+                // integers of CloudEvents have only 32 bits; this text has the order of the events
+                event.addProperty(
+                        "sequence",
+                        "%019d-%019d"
+                                .formatted(
+                                        field(data, "epoch").getAsLong(),
+                                        field(data, "sequence").getAsLong()));
+            }
             event.add("data", data);
             String globalId = id + "-" + LmqNames.sha256(text).substring(0, HASH_DIGITS);
-            return new CloudEvent(id, globalId, storedAtMillis, event.toString().getBytes(StandardCharsets.UTF_8));
+            return new CloudEvent(
+                    id, globalId, storedAtMillis, CONTENT_TYPE, event.toString().getBytes(StandardCharsets.UTF_8));
         } catch (JsonParseException | IllegalStateException | NumberFormatException e) {
             throw new GatewayException(Category.REFUSED, "not an event of a gateway: " + text, e);
         }

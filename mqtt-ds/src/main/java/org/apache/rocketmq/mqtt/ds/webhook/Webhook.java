@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.webhook;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +13,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends each event with one POST request, and repeats it until the receiver accepts it or calls it invalid. The pauses
- * grow from one second to five minutes, and are longer if the receiver asks for it. They end when the receiver accepts
+ * grow from one second on, and are longer if the receiver asks for it. They end when the receiver accepts
  * another event. Any thread.
  */
 public final class Webhook implements OrderedHandler.Target, AutoCloseable {
@@ -33,7 +35,8 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    private static final Purpose EVENTS =
+            new Purpose("webhookUrl", "mqtt_webhook_requests", "until it is restarted", Duration.ofMinutes(5));
     /** During a pause, how often to check whether another gateway sends the events. */
     private static final Duration CHECK = Duration.ofSeconds(1);
 
@@ -44,6 +47,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private static final Set<Integer> BUSY = Set.of(429, 503);
 
     private final WebhookSettings settings;
+    private final Purpose purpose;
     private final AllowedRate rate;
     private final WebhookClient client;
     private final Scheduler scheduler;
@@ -63,21 +67,33 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
 
     private volatile @Nullable String problem;
 
+    /**
+     * @param name for the log
+     * @param metric counts the requests
+     * @param endOfGone how long a receiver that has ended gets nothing
+     */
+    record Purpose(String name, String metric, String endOfGone, Duration longestPause) {}
+
     public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters) {
         this(settings, scheduler, System::nanoTime, meters);
     }
 
     Webhook(WebhookSettings settings, Scheduler scheduler, LongSupplier nanoClock, Meters meters) {
+        this(settings, EVENTS, scheduler, nanoClock, meters);
+        meters.gauge("mqtt_webhook_lag_ms", this::lagMillis);
+    }
+
+    Webhook(WebhookSettings settings, Purpose purpose, Scheduler scheduler, LongSupplier nanoClock, Meters meters) {
         this.settings = settings;
+        this.purpose = purpose;
         this.rate = new AllowedRate(nanoClock);
         this.client = new WebhookClient(settings, rate);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.busyUntil = new AtomicLong(nanoClock.getAsLong());
-        this.sent = meters.counter("mqtt_webhook_requests", "result", "accepted");
-        this.failed = meters.counter("mqtt_webhook_requests", "result", "failed");
-        this.refused = meters.counter("mqtt_webhook_requests", "result", "refused");
-        meters.gauge("mqtt_webhook_lag_ms", this::lagMillis);
+        this.sent = meters.counter(purpose.metric, "result", "accepted");
+        this.failed = meters.counter(purpose.metric, "result", "failed");
+        this.refused = meters.counter(purpose.metric, "result", "refused");
     }
 
     /** Why the last request failed; null if it did not. */
@@ -96,7 +112,25 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
 
     @Override
     public CompletionStage<Void> handle(MessageExt message, BooleanSupplier isWanted) {
-        Sending sending = new Sending(CloudEvent.of(message.getBody(), message.getStoreTimestamp()), isWanted);
+        CloudEvent event = CloudEvent.of(message.getBody(), message.getStoreTimestamp());
+        return send(event, isWanted).thenAccept(status -> {
+            if (!isAccepted(status)) {
+                LOG.warn("{} refuses event={} with status {}: it is not sent again", settings, event.id(), status);
+            }
+        });
+    }
+
+    static boolean isAccepted(int status) {
+        return status / 100 == 2;
+    }
+
+    /** Makes the event on the webhook's own thread. @return the status with which the receiver accepts it or calls it invalid */
+    CompletionStage<Integer> send(Supplier<CloudEvent> event, BooleanSupplier isWanted) {
+        return CompletableFuture.supplyAsync(event, client.thread()).thenCompose(made -> send(made, isWanted));
+    }
+
+    private CompletionStage<Integer> send(CloudEvent event, BooleanSupplier isWanted) {
+        Sending sending = new Sending(event, isWanted);
         waiting.add(sending);
         sending.sendWhenDue();
         return sending.done;
@@ -106,7 +140,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private final class Sending {
         private final CloudEvent event;
         private final BooleanSupplier isWanted;
-        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private final CompletableFuture<Integer> done = new CompletableFuture<>();
         private long dueAt = nanoClock.getAsLong();
         private Duration nextPause = FIRST_PAUSE;
         /** Value of {@link #accepted} when the last request began. */
@@ -147,32 +181,32 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
                 return;
             }
             int status = response == null ? 0 : response.statusCode();
-            if (status / 100 == 2) {
+            if (isAccepted(status)) {
                 sent.increment();
                 accepted.incrementAndGet();
                 problem = null;
             } else if (INVALID_EVENT.contains(status)) {
                 refused.increment();
-                LOG.warn("{} refuses event={} with status {}: it is not sent again", settings, event.id(), status);
+                problem = null;
             } else {
                 failed.increment();
                 if (response == null) {
-                    warn(String.valueOf(fault));
+                    warn(WebhookClient.describe(Objects.requireNonNull(fault)));
                 } else {
-                    heed(response);
+                    heed(response, event);
                 }
                 repeatLater();
                 return;
             }
             waiting.remove(this);
-            done.complete(null);
+            done.complete(status);
         }
 
         private void repeatLater() {
             long jitter = ThreadLocalRandom.current().nextLong(nextPause.toNanos() / 4);
             dueAt = nanoClock.getAsLong() + nextPause.toNanos() - jitter;
             Duration twice = nextPause.multipliedBy(2);
-            nextPause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+            nextPause = twice.compareTo(purpose.longestPause) < 0 ? twice : purpose.longestPause;
             sendWhenDue();
         }
     }
@@ -182,16 +216,17 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         return status == GONE || BUSY.contains(status);
     }
 
-    private void heed(HttpResponse<?> response) {
+    private void heed(HttpResponse<?> response, CloudEvent event) {
         int status = response.statusCode();
         if (status == GONE) {
             isGone = true;
             problem = "status " + status + ": it has ended";
             LOG.error(
-                    "{} has ended (status {}): this gateway sends no events until it is restarted; they wait. Change or"
-                            + " remove webhookUrl",
+                    "{} has ended (status {}): this gateway sends no events {}; they wait. Change or remove {}",
                     settings,
-                    status);
+                    status,
+                    purpose.endOfGone,
+                    purpose.name);
             return;
         }
         if (BUSY.contains(status)) {
@@ -200,8 +235,11 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
             busyUntil.accumulateAndGet(end, (old, wanted) -> wanted - old > 0 ? wanted : old);
         }
         String expectation = switch (status) {
-            case UNKNOWN_FORMAT -> " (expected: it reads " + CloudEvent.CONTENT_TYPE + ")";
-            case UNAUTHORIZED -> " (expected: it accepts webhookToken or webhookSecret)";
+            case UNKNOWN_FORMAT -> " (expected: it reads " + event.contentType() + ")";
+            case UNAUTHORIZED ->
+                purpose.equals(EVENTS)
+                        ? " (expected: it accepts webhookToken or webhookSecret)"
+                        : " (expected: it accepts the token or the secret)";
             default -> "";
         };
         warn("status " + status + expectation);
@@ -210,7 +248,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private void warn(String failure) {
         problem = failure;
         if (log.isDue(settings)) {
-            LOG.warn("{} does not accept events, they wait: {}", settings, failure);
+            LOG.warn("{} {} does not accept events, they wait: {}", purpose.name, settings, failure);
         }
     }
 

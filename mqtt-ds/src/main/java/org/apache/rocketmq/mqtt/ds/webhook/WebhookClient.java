@@ -10,6 +10,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,11 @@ final class WebhookClient implements AutoCloseable {
         this.signature = WebhookSignature.of(settings.secret());
         this.executor = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-webhook"));
         this.client = HttpEndpoint.of(settings.url(), executor, "mqtt-webhook-request", TIMEOUT);
+    }
+
+    /** For work that is too much for an event loop. */
+    Executor thread() {
+        return executor;
     }
 
     /** Completes with null if the event was not sent, because the allowed rate is used up. */
@@ -110,9 +116,8 @@ final class WebhookClient implements AutoCloseable {
     }
 
     private HttpRequest request(CloudEvent event) {
-        HttpRequest.Builder request = requestTo()
-                .header("Content-Type", CloudEvent.CONTENT_TYPE)
-                .POST(BodyPublishers.ofByteArray(event.body()));
+        HttpRequest.Builder request =
+                requestTo().header("Content-Type", event.contentType()).POST(BodyPublishers.ofByteArray(event.body()));
         if (!settings.secret().isEmpty()) {
             long seconds = System.currentTimeMillis() / 1_000;
             request.header("webhook-id", event.globalId())
@@ -141,7 +146,7 @@ final class WebhookClient implements AutoCloseable {
         executor.shutdownNow();
     }
 
-    private static String describe(Throwable fault) {
+    static String describe(Throwable fault) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
         return cause instanceof ConnectException ? "no connection to the receiver" : GatewayException.plainText(fault);
     }

@@ -270,6 +270,7 @@ final class QueueDispatcherTest {
                         topic -> true,
                         delayed,
                         meters),
+                new ServiceReceipts(delayed, meters),
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
         BackendContext.PullTerms terms = new BackendContext.PullTerms(

@@ -24,6 +24,7 @@ final class MetaNodes implements Nodes, WillBacklog {
 
     // guarded by this
     private final List<Runnable> listeners = new ArrayList<>();
+    private final List<Runnable> revisionListeners = new ArrayList<>();
 
     MetaNodes(String node, NodeLease lease, MetaDuties duties) {
         this.node = node;
@@ -66,6 +67,11 @@ final class MetaNodes implements Nodes, WillBacklog {
         call(changed);
     }
 
+    /** Calls back for each new cluster state, also if the nodes are the same. */
+    synchronized void listenToRevisions(Runnable changed) {
+        revisionListeners.add(changed);
+    }
+
     synchronized void changed(ClusterState latest) {
         boolean isOther = !latest.nodes().equals(clusterState.nodes());
         clusterState = latest;
@@ -73,6 +79,7 @@ final class MetaNodes implements Nodes, WillBacklog {
             listeners.forEach(MetaNodes::call);
         }
         duties.changed(latest);
+        revisionListeners.forEach(MetaNodes::call);
     }
 
     /** Calls a listener. A listener that throws must not affect the others. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Duties;
@@ -219,6 +220,10 @@ public final class Metadata implements AutoCloseable {
 
     public ClientDirectory clients() {
         return clients;
+    }
+
+    public Timetable timetable(String name) {
+        return new MetaTimetable(name, meta, nodes, lease::incarnation);
     }
 
     public Bookmarks bookmarks() {

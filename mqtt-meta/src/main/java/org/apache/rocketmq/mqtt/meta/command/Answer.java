@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -17,6 +18,8 @@ public sealed interface Answer {
     record RetainedPage(Page page) implements Answer {}
 
     record BookmarkValues(Map<String, Long> values) implements Answer {}
+
+    record TimedPage(Timetable.Page page) implements Answer {}
 
     /**
      * Changes of the routes, or a page of a snapshot if the changes are not kept any more.

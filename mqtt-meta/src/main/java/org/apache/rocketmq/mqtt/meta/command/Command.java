@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.command;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -87,6 +88,17 @@ public sealed interface Command {
 
     /** Changes bookmarks if others have the expected values (negative: none). Returns {@link Result.Compared}. */
     record SaveBookmarksIf(Map<String, Long> expected, Map<String, Long> bookmarks) implements Command {}
+
+    /** See {@link Timetable#add}. */
+    record AddTimed(String timetable, Timetable.Entry entry, Timetable.Quota quota) implements Command {}
+
+    /** Returns {@link Result.Compared}: whether the entry was waiting. */
+    record CancelTimed(String timetable, String id) implements Command {}
+
+    /** Returns {@link Result.NotTaken} with the indexes of the ids that are gone. Refused without the timetable's duty. */
+    record BeginTimed(String node, long incarnation, String timetable, List<String> ids) implements Command {}
+
+    record FinishTimed(String timetable, String id) implements Command {}
 
     /** A node has subscribers to these filters. The node itself counts them. */
     record AddRoutes(String node, List<TopicFilter> filters) implements Command {}

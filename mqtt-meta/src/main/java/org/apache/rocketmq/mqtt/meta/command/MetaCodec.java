@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -67,6 +68,9 @@ public final class MetaCodec {
     private static final Codec<Message> MESSAGE = withoutRevision(absent(PublishProperties.NONE));
 
     private static final Codec<Message> MESSAGE_5 = withoutRevision(PROPERTIES);
+    public static final Codec<Timetable.Entry> TIMED =
+            record(Timetable.Entry.class, TEXT, TEXT, TEXT, I64, MESSAGE_5, FLAG);
+
     private static final Codec<StartPoint> START = record(StartPoint.class, map(TEXT, NUMBER));
     private static final Codec<Delivery> DELIVERY = delivery(MESSAGE);
     private static final Codec<Delivery> DELIVERY_5 = delivery(MESSAGE_5);
@@ -143,6 +147,10 @@ public final class MetaCodec {
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_5)
             .add(20, Command.EndSession.class, TEXT, CLAIM, CHANGES_AHEAD)
             .add(21, Command.Subscribe.class, CLAIM, CHANGES_AHEAD, FILTER.list())
+            .add(22, Command.AddTimed.class, TEXT, TIMED, record(Timetable.Quota.class, I64, I64))
+            .add(23, Command.CancelTimed.class, TEXT, TEXT)
+            .add(24, Command.BeginTimed.class, TEXT, I64, TEXT, TEXT.list())
+            .add(25, Command.FinishTimed.class, TEXT, TEXT)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -179,6 +187,14 @@ public final class MetaCodec {
             .add(7, Query.FindClient.class, CLIENT, absent(false))
             .add(7, Query.FindClient.class, CLIENT, absent(true))
             .add(8, Query.ListClients.class, TEXT, TEXT.optional(), SMALL, FLAG, FLAG, TEXT.optional())
+            .add(
+                    9,
+                    Query.ListTimed.class,
+                    TEXT,
+                    record(Timetable.Selection.class, FLAG, I64, TEXT.optional(), TEXT),
+                    TEXT.optional(),
+                    SMALL)
+            .add(10, Query.FindTimed.class, TEXT, TEXT)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -207,6 +223,7 @@ public final class MetaCodec {
                     DUTIES)
             .add(7, Answer.FoundClient.class, LISTED_CLIENT.optional(), STATE)
             .add(8, Answer.ClientPage.class, LISTED_CLIENT.list(), TEXT.optional())
+            .add(9, Answer.TimedPage.class, record(Timetable.Page.class, TIMED.list(), TEXT.optional(), NUMBER))
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =

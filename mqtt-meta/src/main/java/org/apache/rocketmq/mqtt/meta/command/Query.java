@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.command;
 
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -91,6 +92,16 @@ public sealed interface Query {
             boolean includesAbsent,
             @Nullable String node)
             implements Query {}
+
+    /** Returns {@link Answer.TimedPage}. */
+    record ListTimed(
+            String timetable,
+            Timetable.Selection selection,
+            @Nullable String after,
+            int most) implements Query {}
+
+    /** Returns {@link Answer.TimedPage}. */
+    record FindTimed(String timetable, String id) implements Query {}
 
     /** Returns {@link Answer.ClusterView}. */
     record Cluster() implements Query {}

@@ -98,11 +98,30 @@ final class EntryApplier {
         } else if (command instanceof Command.ExpireNodes expire) {
             retained.deleteOldRemovals(REMOVALS);
             retained.deleteExpired(REMOVALS);
+            TimetableRows.forgetOld(transaction, REMOVALS);
             return nodes.expire(expire.deadlineMillis());
         } else if (command instanceof Command.ExpireSessions expire) {
             return new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
         }
+        return applyToTimetable(command);
+    }
+
+    private Result applyToTimetable(Command command) {
+        if (command instanceof Command.AddTimed add) {
+            return timetable(add.timetable()).add(add.entry(), add.quota());
+        } else if (command instanceof Command.CancelTimed cancel) {
+            return timetable(cancel.timetable()).cancel(cancel.id());
+        } else if (command instanceof Command.BeginTimed begin) {
+            Result refusal = nodes.dutyRefusal(begin.timetable(), new DutyRow(begin.node(), begin.incarnation()));
+            return refusal == null ? timetable(begin.timetable()).begin(begin.ids()) : refusal;
+        } else if (command instanceof Command.FinishTimed finish) {
+            return timetable(finish.timetable()).finish(finish.id());
+        }
         throw new IllegalArgumentException("command without a meaning: " + command);
+    }
+
+    private TimetableRows timetable(String name) {
+        return new TimetableRows(transaction, new TimetableKeys(name));
     }
 
     private Result save(Map<String, Long> bookmarks) {

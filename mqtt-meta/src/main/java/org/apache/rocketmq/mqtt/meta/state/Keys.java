@@ -16,6 +16,8 @@ final class Keys {
     static final byte[] BY_TIME = {1};
     static final byte[] BY_EXPIRY = {2};
     static final byte[] BY_CLAIM_TIME = {3};
+    static final byte[] BY_FORGETTING = {4};
+    static final byte[] OF_TIMETABLE = {5};
 
     /** The keys in {@link Table#IDLE} begin with their time. */
     static final byte[] BY_END = {};

@@ -42,6 +42,10 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
             return new ClientQueries(store).find(find);
         } else if (query instanceof Query.ListClients list) {
             return new ClientQueries(store).list(list);
+        } else if (query instanceof Query.ListTimed list) {
+            return new TimetableQueries(store, new TimetableKeys(list.timetable())).list(list);
+        } else if (query instanceof Query.FindTimed find) {
+            return new TimetableQueries(store, new TimetableKeys(find.timetable())).find(find.id());
         }
         throw new IllegalArgumentException("query without a meaning: " + query);
     }

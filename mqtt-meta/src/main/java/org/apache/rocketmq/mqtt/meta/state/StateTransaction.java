@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,16 @@ final class StateTransaction implements AutoCloseable {
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] from, byte[] prefix, int most) {
         try (RangeScan scan = store.scan(table, Keys.end(prefix), changes)) {
             return TableStore.read(scan.rows, table, from, prefix, most);
+        }
+    }
+
+    /** The first key of a range; null if it is empty. */
+    byte @Nullable [] firstKey(Table<?> table, byte[] from, byte[] end) {
+        try (RangeScan scan = store.scan(table, end, changes)) {
+            scan.rows.seek(from);
+            TableStore.check(scan.rows);
+            // the bound does not apply to the changes of the transaction
+            return scan.rows.isValid() && Arrays.compareUnsigned(scan.rows.key(), end) < 0 ? scan.rows.key() : null;
         }
     }
 

@@ -60,7 +60,7 @@ record Table<R>(String name, Codec<R> rows) {
     /**
      * Topic, and also removal time and topic, for recently removed retained messages. The first byte of the key tells
      * which. Other first bytes stand for the times at which retained messages are deleted, and at which something
-     * happens to ended claims: earlier builds cannot open a folder with another table.
+     * happens to ended claims, and for {@linkplain TimetableKeys timetables}: earlier builds cannot open a folder with another table.
      */
     static final Table<byte[]> REMOVED = new Table<>("removed", Codec.BYTES);
 

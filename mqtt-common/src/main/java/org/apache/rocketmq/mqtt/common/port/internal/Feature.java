@@ -25,5 +25,11 @@ public enum Feature {
      */
     STEPWISE_ENDS,
     /** One command stores the new subscriptions of a session and adds the routes of its gateway. */
-    ROUTES_WITH_SESSION
+    ROUTES_WITH_SESSION,
+    /** The metadata keeps delayed messages and receipts, and gateways know replays and forwards. */
+    TIMETABLES;
+
+    /** Why something is refused that needs a feature. */
+    public static final String NOT_YET =
+            "not available during an upgrade (expected: all gateways have this release, and compatibleWith=none)";
 }

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.api.ApiPorts;
+import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.ds.DataServer;
+import org.apache.rocketmq.mqtt.ds.Gateways;
+import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
+import org.apache.rocketmq.mqtt.ds.event.ReceiptPublisher;
+import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
+import org.apache.rocketmq.mqtt.ds.webhook.ForwardWebhook;
+import org.apache.rocketmq.mqtt.launcher.config.DeviceSettings;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the parts of delayed messages, receipts, replays and forwards, and joins their duties. */
+final class DeviceFeatures implements AutoCloseable {
+    /** The regular check only finds changes that another gateway could not report. */
+    private static final long FORWARD_CHECK_MILLIS = 60_000;
+
+    private final Parts parts;
+    private final Timetable delayed;
+    private final Timetable receipts;
+    private final ReceiptPublisher receiptPublisher;
+    private final LogReplays replays;
+    private final StoredForwards forwards;
+    private final DevicePorts ports;
+    private volatile @Nullable Served served;
+
+    /** The beans that they need, any of which a plug-in may have replaced. */
+    record Parts(
+            Metadata metadata,
+            DataServer data,
+            MessageStore store,
+            RetainedStore retained,
+            RouteTable routes,
+            Bookmarks bookmarks,
+            Gateways gateways,
+            PauseDetector pauses,
+            Scheduler scheduler,
+            Meters meters) {}
+
+    private record Served(Forwarding forwarding, ServerSubscriptions subscriptions) {}
+
+    DeviceFeatures(DeviceSettings settings, Parts parts) {
+        this.parts = parts;
+        DataServer data = parts.data;
+        delayed = parts.metadata.timetable(DelayedMessages.TIMETABLE);
+        receipts = parts.metadata.timetable(ReceiptDesk.TIMETABLE);
+        replays = data.openReplays(settings.replays());
+        forwards = new StoredForwards(parts.bookmarks);
+        receiptPublisher = new ReceiptPublisher(
+                settings.receipts().topic(),
+                data.eventStores(),
+                parts.routes,
+                parts.gateways.nodes().self(),
+                parts.scheduler,
+                parts.meters);
+        Receipts none = DevicePorts.NONE.receipts();
+        DevicePorts whenDue = new DevicePorts(
+                DevicePorts.NONE.delays(),
+                data.receipts().map(ReceiptDesk::withoutRefusals).orElse(none),
+                replays);
+        DelayedMessages delays = new DelayedMessages(
+                delayed,
+                settings.delayed(),
+                data.archive()::idOf,
+                new PublishStore(parts.store, parts.retained, whenDue, parts.pauses, parts.meters, false),
+                parts.pauses);
+        ports = new DevicePorts(
+                delays, data.receipts().<Receipts>map(desk -> desk).orElse(none), replays);
+        join(delayed, delays);
+        join(receipts, receiptPublisher);
+    }
+
+    private void join(Timetable timetable, TimetableWorker.Work work) {
+        parts.gateways
+                .duties()
+                .join(timetable.name(), new TimetableWorker(timetable, work, parts.scheduler, parts.meters));
+    }
+
+    DevicePorts ports() {
+        return ports;
+    }
+
+    ApiPorts.Devices forApi() {
+        return new ApiPorts.Devices(
+                ports,
+                delayed,
+                receipts,
+                receiptPublisher::find,
+                forwards,
+                () -> served().forwarding,
+                () -> served().subscriptions);
+    }
+
+    private Served served() {
+        Served now = served;
+        if (now == null) {
+            throw new GatewayException(Category.RETRY, "the gateway is starting (expected: try again)");
+        }
+        return now;
+    }
+
+    /** To be called once, when the server has started. */
+    void serve(MqttServer server) {
+        Forwarding forwarding = server.forward(
+                forwards,
+                parts.gateways.duties(),
+                forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters));
+        served = new Served(forwarding, server.serverSubscriptions());
+        CompletionStage<Void> unusedFirst = forwarding.reload();
+        Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {
+            CompletionStage<Void> unusedNext = forwarding.reload();
+        });
+    }
+
+    @Override
+    public void close() {
+        replays.close();
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import static org.apache.rocketmq.mqtt.launcher.config.ConfigFile.SERVICE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Subscriptions by the server, replays, delayed messages and receipts. */
+final class DeviceKeys {
+    private DeviceKeys() {}
+
+    static final KeyGroup DEVICES =
+            new KeyGroup(SERVICE, "Subscriptions by the server, replays, delayed messages and receipts");
+
+    static final Key<List<String>> AUTO_SUBSCRIBE = DEVICES.key(
+                    "autoSubscribe",
+                    "",
+                    new Syntax<>(
+                            "topic filters with commas between them, or empty",
+                            text -> Optional.of(Syntax.split(text, ","))))
+            .describe(
+                    "Filters to which each client is subscribed when it connects, such as `cmd/%c:2, all/#`; `%c` is its "
+                            + "client id, `%u` its user, `:2` the QoS (default 1).");
+
+    static final Key<Integer> MAX_REPLAYS = DEVICES.key("maxReplays", "1000", Syntax.number(0, 1_000_000))
+            .describe("Replays on this gateway at a time, also those that have reached the present.");
+
+    static final Key<Integer> REPLAY_RATE = DEVICES.key(
+                    "replayMessagesPerSecond", "100000", Syntax.number(100, 10_000_000))
+            .describe(
+                    "Old messages that all replays of this gateway read from the brokers, whether they match or not.");
+
+    static final Key<Integer> MAX_DELAYED = DEVICES.key("maxDelayedMessages", "1000000", Syntax.number(0, 100_000_000))
+            .describe("Delayed messages that wait in the metadata; each counts once for every kilobyte.");
+
+    static final Key<Integer> MAX_DELAYED_OF_CLIENT = DEVICES.key(
+                    "maxDelayedMessagesPerClient", "100000", Syntax.number(0, 100_000_000))
+            .describe("The same for one MQTT client.");
+
+    static final Key<Integer> MAX_AWAITED_RECEIPTS = DEVICES.key(
+                    "maxAwaitedReceipts", "1000000", Syntax.number(0, 100_000_000))
+            .describe("Messages whose receipt is awaited; one MQTT client may use a tenth.");
+
+    static final Key<Duration> RECEIPT_TIMEOUT = DEVICES.key(
+                    "receiptTimeoutSeconds", "3600", Syntax.seconds(3, 31_622_400))
+            .describe("When a message without an expiry gets the receipt `undelivered` if no client has answered.");
+}

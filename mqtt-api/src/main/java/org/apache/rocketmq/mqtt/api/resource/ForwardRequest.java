@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongFunction;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.common.http.Urls;
+import org.apache.rocketmq.mqtt.common.http.WebhookSecrets;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A forward, as users write it.
+ *
+ * @param batchSize null: 500
+ * @param secret null: as before, unless the URL changes; empty: none
+ * @param token the same
+ */
+record ForwardRequest(
+        @Nullable String url,
+        @Nullable List<@Nullable String> filters,
+        @Nullable Integer batchSize,
+        @Nullable String secret,
+        @Nullable String token) {
+    private static final int DEFAULT_BATCH = 500;
+    private static final int MAX_BATCH = 10_000;
+    private static final int MAX_FILTERS = 20;
+    private static final int MAX_TEXT = 4_096;
+
+    /**
+     * @param before null if the forward is new
+     * @return makes the forward with a version
+     * @throws ApiException with the value that is not valid
+     */
+    LongFunction<Forward> forward(String name, @Nullable Forward before, PublishChecks checks) {
+        URI receiver = receiver();
+        List<TopicFilter> topics = topics(checks);
+        int batch = Objects.requireNonNullElse(batchSize, DEFAULT_BATCH);
+        if (batch < 1 || batch > MAX_BATCH) {
+            throw ApiException.invalid("batchSize", batch, "1.." + MAX_BATCH);
+        }
+        Forward same = before != null && before.url().equals(receiver) ? before : null;
+        String signing = secret != null ? secret : same == null ? "" : same.secret();
+        String bearer = token != null ? token : same == null ? "" : same.token();
+        if (signing.length() > MAX_TEXT || !WebhookSecrets.isSecret(signing)) {
+            throw ApiException.invalid("secret", "not valid", WebhookSecrets.SECRET);
+        }
+        if (bearer.length() > MAX_TEXT || !WebhookSecrets.isToken(bearer)) {
+            throw ApiException.invalid("token", "not valid", WebhookSecrets.TOKEN);
+        }
+        return version -> new Forward(name, receiver, topics, batch, signing, bearer, version);
+    }
+
+    /** An error does not repeat the URL, which may contain a secret. */
+    private URI receiver() {
+        URI parsed =
+                url == null || url.length() > MAX_TEXT ? null : Urls.parse(url).orElse(null);
+        if (parsed == null) {
+            throw ApiException.invalid(
+                    "url", url == null ? "missing" : "not valid", "an http or https URL without a user");
+        }
+        return parsed;
+    }
+
+    private List<TopicFilter> topics(PublishChecks checks) {
+        if (filters == null || filters.isEmpty() || filters.size() > MAX_FILTERS) {
+            throw ApiException.invalid(
+                    "filters", filters == null ? "missing" : filters.size(), "1 to " + MAX_FILTERS + " topic filters");
+        }
+        List<TopicFilter> topics = filters.stream()
+                .map(each -> checks.validFilter("filters", Objects.requireNonNullElse(each, "")))
+                .distinct()
+                .toList();
+        for (TopicFilter each : topics) {
+            if (each.isShared() || ReplayFilter.isOne(each.value())) {
+                throw ApiException.invalidText("filters", each.value(), "no shared subscription and no replay");
+            }
+        }
+        return topics;
+    }
+}

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.resource;
+
+import java.net.URI;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
+import org.apache.rocketmq.mqtt.api.cluster.Operation;
+import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
+import org.apache.rocketmq.mqtt.api.http.ApiException;
+import org.apache.rocketmq.mqtt.api.http.Request;
+import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.http.Urls;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues;
+import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.jspecify.annotations.Nullable;
+
+/** The forwards of the cluster. Only admins change them, since a forward gets messages without an access rule. */
+public final class ForwardResource {
+    private static final int MAX_FORWARDS = 100;
+    private static final int MAX_CHECKS = 100;
+    private static final Executor NEXT_CHECK = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+
+    private final StoredForwards stored;
+    private final ClientResource clients;
+    private final PublishChecks checks;
+    private final Nodes nodes;
+    private final Operation<Question, Part> read;
+
+    record Question(boolean reloads) {}
+
+    record Part(String gateway, List<Forwarding.Status> running) {}
+
+    /**
+     * @param url only scheme and host, except for admins
+     * @param session client id for its dead letters and its position
+     * @param gateway null if none works on the forward now; then the figures are missing too
+     */
+    record ForwardView(
+            String name,
+            String url,
+            List<String> filters,
+            int batchSize,
+            boolean isSigned,
+            boolean hasToken,
+            String session,
+            @Nullable String gateway,
+            @Nullable Long forwarded,
+            @Nullable Long behind,
+            @Nullable Instant oldestAt,
+            @Nullable Long deadLetters,
+            @Nullable String problem) {}
+
+    record ForwardList(List<ForwardView> items, List<Unreached> unreached) {}
+
+    private record Running(String gateway, Forwarding.Status status) {}
+
+    public ForwardResource(
+            StoredForwards stored,
+            Supplier<Forwarding> forwarding,
+            ClientResource clients,
+            PublishChecks checks,
+            GatewayCalls calls) {
+        this.stored = stored;
+        this.clients = clients;
+        this.checks = checks;
+        this.nodes = calls.nodes();
+        this.read = calls.define("forwards.read", Question.class, Part.class, question -> {
+            Forwarding here = forwarding.get();
+            CompletionStage<Void> current = question.reloads ? here.reload() : CompletableFuture.completedStage(null);
+            return current.thenCompose(done -> here.running()).thenApply(running -> new Part(nodes.self(), running));
+        });
+    }
+
+    public List<Route> routes() {
+        return List.of(
+                Route.get("/forwards", Role.VIEWER, this::list),
+                Route.get("/forwards/{name}", Role.VIEWER, this::show),
+                Route.put("/forwards/{name}", Role.ADMIN, this::put),
+                Route.delete("/forwards/{name}", Role.ADMIN, this::delete));
+    }
+
+    private CompletionStage<ForwardList> list(Request request) {
+        return stored.load().thenCompose(all -> describe(all, request));
+    }
+
+    private CompletionStage<ForwardList> describe(List<Forward> forwards, Request request) {
+        return read.askLiving(new Question(false)).thenCompose(answers -> {
+            List<CompletableFuture<ForwardView>> views = forwards.stream()
+                    .map(each -> deadLetters(each)
+                            .thenApply(dead -> view(each, running(each, answers.answers()), dead, request))
+                            .toCompletableFuture())
+                    .toList();
+            return Stages.all(views)
+                    .thenApply(done -> new ForwardList(
+                            views.stream().map(CompletableFuture::join).toList(), answers.unreached()));
+        });
+    }
+
+    /** Null if RocketMQ does not answer. */
+    private CompletionStage<@Nullable Long> deadLetters(Forward forward) {
+        StoredQueues queues = clients.backlog().stored();
+        return queues.waiting(queues.deadLetterQueueOf(Forward.sessionOf(forward.name())), StartPoint.EARLIEST)
+                .<@Nullable Long>thenApply(Waiting::messages)
+                .exceptionally(fault -> null);
+    }
+
+    private static Optional<Running> running(Forward forward, List<Part> parts) {
+        return parts.stream()
+                .flatMap(part -> part.running.stream().map(status -> new Running(part.gateway, status)))
+                .filter(each -> each.status.name().equals(forward.name()) && each.status.version() >= forward.version())
+                .findFirst();
+    }
+
+    private static ForwardView view(
+            Forward forward, Optional<Running> running, @Nullable Long deadLetters, Request request) {
+        Optional<Forwarding.Status> status = running.map(Running::status);
+        URI url = forward.url();
+        return new ForwardView(
+                forward.name(),
+                request.caller().role() == Role.ADMIN ? url.toString() : url.getScheme() + "://" + Urls.hostOf(url),
+                forward.filters().stream().map(TopicFilter::value).toList(),
+                forward.batchSize(),
+                !forward.secret().isEmpty(),
+                !forward.token().isEmpty(),
+                Forward.sessionOf(forward.name()).value(),
+                running.map(Running::gateway).orElse(null),
+                status.map(Forwarding.Status::forwarded).orElse(null),
+                status.map(Forwarding.Status::behind).orElse(null),
+                status.map(Forwarding.Status::oldestAtMillis)
+                        .filter(millis -> millis > 0)
+                        .map(Instant::ofEpochMilli)
+                        .orElse(null),
+                deadLetters,
+                status.map(Forwarding.Status::problem).orElse(null));
+    }
+
+    private static Optional<Forward> named(String name, List<Forward> all) {
+        return all.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    private CompletionStage<Forward> find(Request request) {
+        String name = request.path("name");
+        return stored.load()
+                .thenApply(all -> named(name, all)
+                        .orElseThrow(() -> new ApiException(
+                                ApiException.Code.NOT_FOUND, "forward: " + name + " (expected: one of /forwards)")));
+    }
+
+    private CompletionStage<ForwardView> describe(Forward forward, Request request) {
+        return describe(List.of(forward), request).thenApply(list -> list.items.get(0));
+    }
+
+    private CompletionStage<ForwardView> show(Request request) {
+        return find(request).thenCompose(forward -> describe(forward, request));
+    }
+
+    private CompletionStage<ForwardView> put(Request request) {
+        String name = request.path("name");
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,63}")) {
+            throw ApiException.invalidText("name", name, "1 to 64 letters, digits, _ and -, first a letter or digit");
+        }
+        ForwardRequest wanted = request.body(ForwardRequest.class);
+        if (!nodes.allSupport(Feature.TIMETABLES)) {
+            throw new ApiException(ApiException.Code.CONFLICT, "forwards are " + Feature.NOT_YET);
+        }
+        return stored.load()
+                .thenCompose(all -> {
+                    Forward before = named(name, all).orElse(null);
+                    if (before == null && all.size() >= MAX_FORWARDS) {
+                        throw new ApiException(
+                                ApiException.Code.CONFLICT,
+                                "forwards: " + all.size() + " (expected: fewer than " + MAX_FORWARDS + ")");
+                    }
+                    return stored.put(wanted.forward(name, before, checks));
+                })
+                .thenCompose(forward -> awaitRunning(forward, 1).thenCompose(running -> describe(forward, request)));
+    }
+
+    /** A caller may rely on the forward for all messages after the answer. */
+    private CompletionStage<Void> awaitRunning(Forward forward, int check) {
+        return read.askLiving(new Question(true))
+                .thenComposeAsync(
+                        answers -> {
+                            if (running(forward, answers.answers()).isPresent()) {
+                                return CompletableFuture.completedStage(null);
+                            } else if (check == MAX_CHECKS
+                                    || (!answers.unreached().isEmpty() && check >= MAX_CHECKS / 10)) {
+                                throw new ApiException(
+                                        ApiException.Code.UNAVAILABLE,
+                                        "forward: " + forward.name()
+                                                + " is saved, but no gateway has started it yet (expected: try again)");
+                            }
+                            return awaitRunning(forward, check + 1);
+                        },
+                        NEXT_CHECK);
+    }
+
+    /** Its session goes with it, so that a later forward of this name gets no old messages. */
+    private CompletionStage<ForwardView> delete(Request request) {
+        return find(request)
+                .thenCompose(forward -> stored.delete(forward.name())
+                        .thenCompose(deleted -> read.askLiving(new Question(true)))
+                        .thenCompose(stopped -> clients.directory().find(Forward.sessionOf(forward.name())))
+                        .thenCompose(session -> session.isEmpty()
+                                ? CompletableFuture.completedStage(null)
+                                : clients.changes().delete(session.get().entry()))
+                        .thenApply(gone -> view(forward, Optional.empty(), null, request)));
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Quota;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+
+/**
+ * Keeps delayed messages in a timetable, and publishes each once at its time. They wait in the metadata, because brokers
+ * delete messages after days, and RocketMQ 4.9 has neither exact delays nor a way to cancel one. Safe for any thread.
+ *
+ * @param ids the id of the message that is stored with a topic and a key
+ * @param store publishes the messages that are due
+ */
+public record DelayedMessages(
+        Timetable timetable,
+        Quota quota,
+        BiFunction<TopicName, String, String> ids,
+        PublishStore store,
+        PauseDetector pauses)
+        implements Delays, TimetableWorker.Work {
+    public static final String TIMETABLE = "delayed";
+
+    private record DueAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier sure)
+            implements PublishStore.Attempt {
+        @Override
+        public boolean getAsBoolean() {
+            return sure.getAsBoolean();
+        }
+
+        @Override
+        public void finished() {}
+    }
+
+    @Override
+    public CompletionStage<Void> add(Message message, String key, boolean mayBePublished) {
+        String fault = SpecialTopics.faultOf(message.topic());
+        DelayedTopic delayed = DelayedTopic.parse(message.topic());
+        if (fault != null || delayed == null) { // a will of an earlier release was never checked
+            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "topic: " + fault));
+        }
+        long now = System.currentTimeMillis();
+        long dueAt = delayed.dueAtMillis(now);
+        PublishProperties properties = message.properties();
+        Message later = new Message(
+                        delayed.topic(), message.payload(), message.qos(), message.retain(), message.publisher())
+                .with(
+                        properties.expiresAtMillis() == 0 // its lifetime begins when it is published
+                                ? properties
+                                : properties.expiringAt(properties.expiresAtMillis() + dueAt - now));
+        String owner = message.publisher() == null ? "" : message.publisher().value();
+        return timetable.add(
+                new Entry(ids.apply(delayed.topic(), key), key, owner, dueAt, later, mayBePublished), quota);
+    }
+
+    @Override
+    public List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure) {
+        return entries.stream().map(entry -> publish(entry, sure)).toList();
+    }
+
+    /** A second attempt is retained by its time, so that it does not replace a later message. */
+    private CompletionStage<Void> publish(Entry entry, BooleanSupplier sure) {
+        return store.store(
+                entry.message(),
+                new Origin.Backend(entry.dueAtMillis(), entry.mayBeDone()),
+                new DueAttempt(entry.key(), entry.mayBeDone(), pauses.now(), sure));
+    }
+}

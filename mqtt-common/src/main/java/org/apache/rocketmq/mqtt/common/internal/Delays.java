@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.Message;
+
+/** Takes messages that are published later. Safe for any thread; does not block. */
+@FunctionalInterface
+public interface Delays {
+    /**
+     * Completes when the message is safe. Fails with REFUSED if too many wait.
+     *
+     * @param message has a {@link DelayedTopic}
+     * @param key identifies it, so that a repetition has no effect
+     * @param mayBePublished whether an earlier call may have had the same key
+     */
+    CompletionStage<Void> add(Message message, String key, boolean mayBePublished);
+}

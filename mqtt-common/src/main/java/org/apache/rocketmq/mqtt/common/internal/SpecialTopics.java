@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds topics and filters that mean something special to EMQX or ApsaraMQ for MQTT, but not in this way to the gateway.
+ * As ordinary topics they would seem to work, and {@code $SYS/uploadToken} would show credentials to subscribers.
+ */
+public final class SpecialTopics {
+    /** Devices answer requests of the REST API below this topic. Only gateways subscribe to it. */
+    public static final String API_ANSWERS = TopicName.REPLY_PREFIX + "$api/";
+
+    public static final TopicFilter ALL_API_ANSWERS = new TopicFilter(API_ANSWERS + "+");
+
+    private static final String TOKENS = "a JWT as the password";
+
+    /** What users can do instead, by the first levels. */
+    private static final Map<String, String> MISSING = Map.ofEntries(
+            Map.entry("$exclusive", "a shared subscription, $share/NAME/FILTER"),
+            Map.entry("$q", "a shared subscription, $share/NAME/FILTER"),
+            Map.entry("$local", "the filter without it"),
+            Map.entry("$events", "events of clients below $SYS/brokers/"),
+            Map.entry("$file", "ordinary messages"),
+            Map.entry("$file-async", "ordinary messages"),
+            Map.entry("$file-response", "ordinary messages"),
+            Map.entry("$LINK", "a bridge"),
+            Map.entry("$SYS/uploadToken", TOKENS),
+            Map.entry("$SYS/tokenExpireNotice", TOKENS),
+            Map.entry("$SYS/tokenInvalidNotice", TOKENS),
+            Map.entry("$SYS/getOfflineMsg", "a persistent session, which gets its messages unasked"));
+
+    private SpecialTopics() {}
+
+    /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
+    public static @Nullable String faultOf(TopicName topic) {
+        if (!topic.isReserved()) {
+            return null;
+        }
+        if (DelayedTopic.isOne(topic)) {
+            String fault = DelayedTopic.fault(topic, System.currentTimeMillis());
+            return fault != null ? fault : faultOf(DelayedTopic.targetOf(topic));
+        }
+        return ReplayFilter.isOne(topic.value())
+                ? topic.firstLevel() + "/ is for subscriptions (expected: the topic without it)"
+                : missing(topic.value());
+    }
+
+    /**
+     * Why nobody may subscribe to a filter; null if it is in order.
+     *
+     * @param offset see {@link ReplayFilter#fault}
+     */
+    public static @Nullable String faultOfSubscription(TopicFilter filter, @Nullable String offset) {
+        TopicFilter topics = filter.withoutGroup();
+        if (topics == null) {
+            return "not a shared subscription (expected: $share/NAME/FILTER or $queue/FILTER)";
+        }
+        return ReplayFilter.isOne(filter.value()) ? ReplayFilter.fault(filter, offset) : faultOf(topics);
+    }
+
+    private static @Nullable String faultOf(TopicFilter filter) {
+        String text = filter.value();
+        if (text.charAt(0) != '$') {
+            return null;
+        } else if (text.startsWith(DelayedTopic.PREFIX)) {
+            return DelayedTopic.PREFIX + " is for publishers (expected: the filter without it)";
+        } else if (ReplayFilter.isOne(text)) {
+            return filter.firstLevel() + "/ begins a replay (expected: a subscription of one client)";
+        }
+        return text.startsWith(API_ANSWERS)
+                ? API_ANSWERS + " is for gateways (expected: another filter)"
+                : missing(text);
+    }
+
+    private static @Nullable String missing(String text) {
+        for (Map.Entry<String, String> each : MISSING.entrySet()) {
+            int end = each.getKey().length();
+            if (text.startsWith(each.getKey()) && (text.length() == end || text.charAt(end) == '/')) {
+                return each.getKey() + " is not supported (expected: " + each.getValue() + ")";
+            }
+        }
+        return null;
+    }
+}

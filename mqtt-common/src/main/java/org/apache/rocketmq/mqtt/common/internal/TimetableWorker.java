@@ -1,0 +1,286 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Page;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Selection;
+import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does the work for each entry of a timetable at its time, on one node. An entry is marked before its work and removed
+ * after it, so the next node knows which ones may be done. Asks the metadata nothing while the timetable is empty. The
+ * scheduler's thread owns the state.
+ */
+public final class TimetableWorker implements Duty {
+    private static final Logger LOG = LoggerFactory.getLogger(TimetableWorker.class);
+
+    /** The timetable announces entries that are due before the next look. */
+    public static final long LOOK_MILLIS = 500;
+
+    private static final int PAGE = 500;
+
+    /** In {@linkplain Entry#units units}. Entries whose work is stuck do not delay others below this limit. */
+    private static final int MOST_IN_PROGRESS = 4_000;
+
+    private static final Backoff RETRIES = new Backoff(100, 2_000);
+
+    private final Timetable timetable;
+    private final Work work;
+    private final Scheduler scheduler;
+    private final Executor owner;
+    private final Meters.Counter refused;
+    private final Meters.Timer lateness;
+    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private volatile long total;
+    private volatile @Nullable Run run; // null unless this node holds the duty
+
+    @FunctionalInterface
+    public interface Work {
+        /**
+         * Starts the work for the entries in their order. Those that fail with RETRY or UNWANTED come again.
+         *
+         * @param sure whether no other node can have taken the entries over
+         * @return a stage for each entry
+         */
+        List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure);
+    }
+
+    public TimetableWorker(Timetable timetable, Work work, Scheduler scheduler, Meters meters) {
+        this.timetable = timetable;
+        this.work = work;
+        this.scheduler = scheduler;
+        this.owner = task -> scheduler.after(0, task);
+        this.refused = meters.discard("timetable_refused");
+        this.lateness = meters.timer("mqtt_timetable_lateness", "timetable", timetable.name());
+        meters.gauge("mqtt_timetable_entries", () -> run == null ? 0 : total, "timetable", timetable.name());
+        timetable.listen(() -> {
+            Run present = run;
+            if (present != null) {
+                owner.execute(present::look);
+            }
+        });
+    }
+
+    @Override
+    public void begin(BooleanSupplier sure) {
+        owner.execute(() -> {
+            Run started = new Run(sure);
+            run = started;
+            started.look();
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> end() {
+        return Stages.start(
+                () -> {
+                    Run ending = run;
+                    run = null;
+                    return ending == null ? CompletableFuture.completedStage(null) : ending.end();
+                },
+                owner);
+    }
+
+    private void warn(String what, Throwable fault) {
+        if (log.isDue()) {
+            LOG.warn("timetable={} {}: {}", timetable.name(), what, GatewayException.plainText(fault));
+        }
+    }
+
+    /** One assignment of the duty to this node. */
+    private final class Run {
+        private final BooleanSupplier sure;
+        private final Set<String> inProgress = new HashSet<>();
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private long unitsInProgress;
+
+        /** Whether entries may be marked that this run does not work on. */
+        private boolean isRecovering = true;
+
+        private @Nullable String recoveredTo;
+        private boolean isLooking;
+        private boolean mustLookAgain;
+        private boolean isOver;
+
+        /** Only the latest timer counts. */
+        private long timers;
+
+        Run(BooleanSupplier sure) {
+            this.sure = sure;
+        }
+
+        void look() {
+            mustLookAgain = isLooking || unitsInProgress >= MOST_IN_PROGRESS;
+            if (mustLookAgain || isOver) {
+                return;
+            }
+            isLooking = true;
+            CompletionStage<Long> next = isRecovering
+                    ? timetable.list(Selection.BEGUN, recoveredTo, PAGE).thenApplyAsync(this::recover, owner)
+                    : timetable
+                            .list(Selection.dueUntil(System.currentTimeMillis() + 2 * LOOK_MILLIS), null, PAGE)
+                            .thenComposeAsync(this::take, owner);
+            CompletionStage<Long> unused = next.whenCompleteAsync(this::looked, owner);
+        }
+
+        /** @return when to look again */
+        private long recover(Page page) {
+            isRecovering = page.next() != null;
+            recoveredTo = page.next();
+            start(page.entries().stream().map(Entry::perhapsDone).toList());
+            return 0;
+        }
+
+        private CompletionStage<Long> take(Page page) {
+            total = page.total();
+            long now = System.currentTimeMillis();
+            List<Entry> due = page.entries().stream()
+                    .takeWhile(entry -> entry.dueAtMillis() <= now)
+                    .toList();
+            if (due.isEmpty() || isOver) {
+                long first = page.entries().isEmpty()
+                        ? Long.MAX_VALUE
+                        : page.entries().get(0).dueAtMillis();
+                return CompletableFuture.completedStage(total == 0 ? first : Math.min(first, now + LOOK_MILLIS));
+            }
+            return timetable
+                    .begin(due.stream().map(Entry::id).toList())
+                    .thenApplyAsync(
+                            gone -> {
+                                start(due.stream()
+                                        .filter(entry -> !gone.contains(entry.id()))
+                                        .toList());
+                                return 0L;
+                            },
+                            owner);
+        }
+
+        private void looked(@Nullable Long nextMillis, @Nullable Throwable fault) {
+            isLooking = false;
+            if (fault != null) {
+                warn("is not read", fault);
+                isRecovering = true;
+                recoveredTo = null;
+                lookAfter(LOOK_MILLIS);
+            } else if (mustLookAgain) {
+                look();
+            } else if (nextMillis != null && nextMillis != Long.MAX_VALUE) {
+                lookAfter(Math.max(0, nextMillis - System.currentTimeMillis()));
+            }
+            endIfIdle();
+        }
+
+        private void lookAfter(long millis) {
+            long timer = ++timers;
+            scheduler.after(millis, () -> {
+                if (timer == timers) {
+                    look();
+                }
+            });
+        }
+
+        private void start(List<Entry> entries) {
+            List<Entry> added = new ArrayList<>(entries.size());
+            for (Entry entry : entries) {
+                if (inProgress.add(entry.id())) {
+                    unitsInProgress += entry.units();
+                    added.add(entry);
+                }
+            }
+            attempt(added, 0);
+        }
+
+        /** Those that fail are repeated together, so that they keep their order. */
+        private void attempt(List<Entry> entries, int failures) {
+            if (entries.isEmpty() || (failures > 0 && isOver)) {
+                entries.forEach(this::forget);
+                return;
+            }
+            List<CompletionStage<Void>> results = work.start(entries, sure);
+            List<CompletableFuture<Boolean>> done = new ArrayList<>(entries.size());
+            for (int i = 0; i < entries.size(); i++) {
+                Entry entry = entries.get(i);
+                done.add(results.get(i)
+                        .handle((nothing, fault) -> isDone(entry, fault))
+                        .toCompletableFuture());
+            }
+            CompletionStage<Void> unused = Stages.all(done).thenRun(() -> {
+                List<Entry> failed = IntStream.range(0, entries.size())
+                        .filter(i -> !done.get(i).join())
+                        .mapToObj(i -> entries.get(i).perhapsDone())
+                        .toList();
+                if (!failed.isEmpty()) {
+                    scheduler.after(RETRIES.pauseMillis(failures), () -> attempt(failed, failures + 1));
+                }
+            });
+        }
+
+        /** Any thread. */
+        private boolean isDone(Entry entry, @Nullable Throwable fault) {
+            if (fault == null) {
+                lateness.recordNanos(Math.max(0, System.currentTimeMillis() - entry.dueAtMillis()) * 1_000_000);
+            } else if (GatewayException.of(fault).category() == Category.REFUSED) {
+                refused.increment();
+                warn("drops " + entry.id(), fault);
+            } else {
+                warn("repeats " + entry.id(), fault);
+                return false;
+            }
+            finish(entry);
+            return true;
+        }
+
+        private void finish(Entry entry) {
+            CompletionStage<Void> unused = timetable
+                    .finish(entry.id())
+                    .whenCompleteAsync(
+                            (done, fault) -> {
+                                if (fault == null || isOver) {
+                                    forget(entry);
+                                } else {
+                                    warn("has not removed " + entry.id(), fault);
+                                    scheduler.after(LOOK_MILLIS, () -> finish(entry));
+                                }
+                            },
+                            owner);
+        }
+
+        private void forget(Entry entry) {
+            inProgress.remove(entry.id());
+            unitsInProgress -= entry.units();
+            if (mustLookAgain && !isLooking) {
+                look();
+            }
+            endIfIdle();
+        }
+
+        CompletionStage<Void> end() {
+            isOver = true;
+            endIfIdle();
+            return ended;
+        }
+
+        private void endIfIdle() {
+            if (isOver && !isLooking && inProgress.isEmpty()) {
+                ended.complete(null);
+            }
+        }
+    }
+}

@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.forward;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim;
+import org.apache.rocketmq.mqtt.cs.group.GroupClaim.End;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One connection of a forward to its stored session. It subscribes at QoS 0 and stores a position only when the receiver
+ * has had all messages before it, so messages of each QoS are forwarded at least once. Event loop only.
+ */
+final class ForwardSession implements SessionOwner {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
+
+    final Forward forward;
+    private final GroupServices loop;
+    private final ForwardTarget target;
+    private final Consumer<Boolean> onEnd;
+    private final ClientId id;
+    private final LightQueues queues;
+    private final GroupClaim claim;
+    private final List<TopicFilter> routed = new ArrayList<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private @Nullable SessionWriter writer;
+    private @Nullable SessionDelivery delivery;
+    private @Nullable ForwardBatches batches;
+    private @Nullable Future<?> commits;
+    private Map<QueueName, QueuePosition> committed = Map.of();
+
+    /** @param onEnd called once: whether the session has failed */
+    ForwardSession(Forward forward, ForwardTarget target, GroupServices loop, Consumer<Boolean> onEnd) {
+        this.forward = forward;
+        this.target = target;
+        this.loop = loop;
+        this.onEnd = onEnd;
+        this.id = Forward.sessionOf(forward.name());
+        this.queues = loop.ports().queues();
+        this.claim = loop.claims().create(this, id, ClaimRequest.LONGEST);
+    }
+
+    void start() {
+        claim.acquire(
+                owned -> {
+                    if (owned == null) {
+                        close(End.TAKEN_OVER);
+                    } else {
+                        begin(owned);
+                    }
+                },
+                this::failed);
+    }
+
+    private void begin(GroupClaim.Acquired owned) {
+        SessionWriter opened = loop.commits().open(owned.claimed().claim(), this, owned.unwritten(), this::failed);
+        writer = opened;
+        subscribe(0, owned.claimed().state().after(owned.unwritten()), opened);
+    }
+
+    /** Takes the filters one after the other, from an index on. */
+    private void subscribe(int index, SessionState state, SessionWriter opened) {
+        if (index == forward.filters().size()) {
+            state.subscriptions().keySet().stream()
+                    .filter(filter -> !forward.filters().contains(filter))
+                    .forEach(filter -> opened.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
+            opened.flush(() -> deliver(state));
+            return;
+        }
+        TopicFilter filter = forward.filters().get(index);
+        PortCall.call(
+                this,
+                () -> loop.ports().routes().add(filter),
+                added -> {
+                    if (ended.isDone()) {
+                        loop.ports().routes().remove(filter);
+                        return;
+                    }
+                    routed.add(filter);
+                    if (state.subscriptions().containsKey(filter)) {
+                        subscribe(index + 1, state, opened);
+                        return;
+                    }
+                    PortCall.call(
+                            this,
+                            () -> queues.startPoint(filter),
+                            from -> {
+                                if (!ended.isDone()) {
+                                    SessionChange change = new SessionChange.Subscribed(
+                                            filter, Qos.AT_LEAST_ONCE, queues.queueOf(filter), from);
+                                    opened.add(change);
+                                    subscribe(index + 1, state.after(List.of(change)), opened);
+                                }
+                            },
+                            this::failed);
+                },
+                this::failed);
+    }
+
+    private void deliver(SessionState state) {
+        ForwardBatches outlet = new ForwardBatches(forward, target, loop, this);
+        SessionDelivery started = new SessionDelivery(
+                loop.delivery(), this, outlet, new Receiver(id, 1, false, false, true, false), SessionWriter.NONE);
+        outlet.takeFrom(started);
+        batches = outlet;
+        delivery = started;
+        Absence none = new Absence(queues, this); // never ended, so no message counts as missed
+        StartPoint now = queues.recentPoint();
+        for (TopicFilter filter : forward.filters()) {
+            QueueName queue = queues.queueOf(filter);
+            started.resume(queue, state.positions().getOrDefault(queue, now), none, Qos.AT_MOST_ONCE)
+                    .grant(new Subscription(filter, Qos.AT_MOST_ONCE));
+        }
+        QueueName direct = queues.peerQueueOf(id); // for dead letters that an operator sends again
+        started.resume(direct, state.positions().getOrDefault(direct, now), none, Qos.AT_MOST_ONCE);
+        started.skipSent(state);
+        long interval = loop.settings().commitInterval().toMillis();
+        commits = executor().scheduleWithFixedDelay(this::commit, 0, interval, TimeUnit.MILLISECONDS);
+    }
+
+    private void commit() {
+        SessionWriter opened = writer;
+        if (batches == null || opened == null) {
+            return;
+        }
+        Map<QueueName, QueuePosition> done = batches.done();
+        done.forEach((queue, position) -> {
+            if (!position.equals(committed.get(queue))) {
+                opened.queueStarted(queue, position.next());
+                position.early()
+                        .forEach((broker, sent) -> opened.add(new SessionChange.SentAhead(queue, broker, sent)));
+            }
+        });
+        committed = done;
+    }
+
+    /** Empty until all new messages are kept for the forward. */
+    Optional<Forwarding.Status> status() {
+        return batches == null || ended.isDone() ? Optional.empty() : Optional.of(batches.status());
+    }
+
+    /** Waits for the present request, so that the next session does not repeat it. */
+    CompletionStage<Void> stop() {
+        if (batches == null) {
+            close(End.LEFT);
+        } else {
+            batches.stop(() -> close(End.LEFT));
+        }
+        return ended;
+    }
+
+    @Override
+    public EventExecutor executor() {
+        return loop.executor();
+    }
+
+    @Override
+    public void end(EndRequest request) {
+        if (request == EndRequest.TAKEN_OVER || request == EndRequest.LEASE_LOST) {
+            PortCall.execute(
+                    executor(), () -> close(request == EndRequest.TAKEN_OVER ? End.TAKEN_OVER : End.LEASE_LOST));
+        }
+    }
+
+    @Override
+    public void fail(Throwable fault) {
+        LOG.error("{} failed", forward, fault);
+        PortCall.execute(executor(), () -> close(End.INTERNAL_ERROR));
+    }
+
+    private void failed(Throwable fault) {
+        if (!ended.isDone()) {
+            LOG.warn("{} starts again: {}", forward, GatewayException.plainText(fault));
+        }
+        close(End.UNAVAILABLE);
+    }
+
+    private void close(End reason) {
+        if (ended.isDone()) {
+            return;
+        }
+        commit();
+        if (commits != null) {
+            commits.cancel(false);
+        }
+        if (batches != null && delivery != null) {
+            batches.close();
+            delivery.close();
+        }
+        target.close();
+        if (writer == null) {
+            claim.cancel();
+        } else {
+            claim.end(writer.close(), reason, null);
+        }
+        routed.forEach(loop.ports().routes()::remove);
+        onEnd.accept(reason != End.LEFT);
+        ended.complete(null);
+    }
+}

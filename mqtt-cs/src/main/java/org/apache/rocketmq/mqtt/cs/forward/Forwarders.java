@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.forward;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.group.GroupServices;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts and stops the forwards of this node. Each has a duty of its own, so they spread over the gateways. Any thread. */
+public final class Forwarders implements Forwarding {
+    private static final Logger LOG = LoggerFactory.getLogger(Forwarders.class);
+
+    private final StoredForwards stored;
+    private final Duties duties;
+    private final Function<Forward, ForwardTarget> targets;
+    private final List<GroupServices> loops;
+
+    // guarded by this
+    /** A duty cannot be left, so those of deleted forwards stay. */
+    private final Map<String, Forwarder> byName = new HashMap<>();
+
+    private CompletionStage<Void> lastReload = CompletableFuture.completedStage(null);
+    private boolean isClosed;
+
+    public Forwarders(
+            StoredForwards stored, Duties duties, Function<Forward, ForwardTarget> targets, List<GroupServices> loops) {
+        this.stored = stored;
+        this.duties = duties;
+        this.targets = targets;
+        this.loops = List.copyOf(loops);
+    }
+
+    /** One after the other, so that an older list never replaces a newer one. */
+    @Override
+    public synchronized CompletionStage<Void> reload() {
+        CompletionStage<Void> reloaded = lastReload
+                .thenCompose(before -> stored.load())
+                .thenApply(this::use)
+                .thenCompose(used -> used);
+        lastReload = reloaded.exceptionally(fault -> {
+            LOG.warn("forwards were not read, earlier ones stay: {}", GatewayException.plainText(fault));
+            return null;
+        });
+        return reloaded;
+    }
+
+    private synchronized CompletionStage<Void> use(List<Forward> forwards) {
+        Map<String, Forward> wanted = new HashMap<>();
+        for (Forward forward : isClosed ? List.<Forward>of() : forwards) {
+            wanted.put(forward.name(), forward);
+            byName.computeIfAbsent(forward.name(), this::join);
+        }
+        return Stages.all(byName.entrySet().stream()
+                .map(each -> each.getValue().use(wanted.get(each.getKey())))
+                .toList());
+    }
+
+    private Forwarder join(String name) {
+        Forwarder forwarder = new Forwarder(loops.get(byName.size() % loops.size()), targets);
+        duties.join("forward/" + name, forwarder);
+        return forwarder;
+    }
+
+    @Override
+    public synchronized CompletionStage<List<Status>> running() {
+        List<CompletableFuture<Optional<Status>>> all =
+                byName.values().stream().map(Forwarder::status).toList();
+        return Stages.all(all)
+                .thenApply(done ->
+                        all.stream().flatMap(each -> each.join().stream()).toList());
+    }
+
+    /** Completes when the present requests have ended, and the positions are on their way to the metadata. */
+    public synchronized CompletionStage<Void> close() {
+        isClosed = true;
+        return use(List.of());
+    }
+}

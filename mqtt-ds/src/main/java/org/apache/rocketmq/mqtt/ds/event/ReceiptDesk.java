@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.event;
+
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Quota;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
+import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes receipts to a timetable, from which the {@link ReceiptPublisher} takes them. When a message is sent, the receipt
+ * for the case that nobody answers is entered for its deadline. The first answer cancels it. Safe for any thread.
+ */
+public final class ReceiptDesk implements Receipts {
+    public static final String TIMETABLE = "receipts";
+    private static final Logger LOG = LoggerFactory.getLogger(ReceiptDesk.class);
+
+    /** A connected client may take a message that has just expired, and needs time to answer. */
+    private static final long SHORTEST_MILLIS = 3_000;
+
+    private static final long AFTER_EXPIRY_MILLIS = 500;
+
+    /** What one client may use of the limit. */
+    private static final int CLIENTS_IN_LIMIT = 10;
+
+    private final Timetable timetable;
+    private final Settings settings;
+    private final QueueDirectory queues;
+    private final BiFunction<TopicName, String, String> ids;
+    private final String gateway;
+    private final Meters.Counter unwatched;
+    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+
+    /**
+     * @param topic RocketMQ topic for receipts
+     * @param timeout for messages that do not expire
+     * @param most messages whose receipt is awaited in the cluster
+     */
+    public record Settings(String topic, Duration timeout, int most) {}
+
+    /** @param ids the id of the message that is stored with a topic and a key */
+    public ReceiptDesk(
+            Timetable timetable,
+            Settings settings,
+            QueueDirectory queues,
+            BiFunction<TopicName, String, String> ids,
+            String gateway,
+            Meters meters) {
+        this.timetable = timetable;
+        this.settings = settings;
+        this.queues = queues;
+        this.ids = ids;
+        this.gateway = gateway;
+        this.unwatched = meters.discard("receipt_deadline");
+    }
+
+    @Override
+    public CompletionStage<Message> expect(Message message, String reference, String key) {
+        Message asking = withRequest(message, reference, key);
+        return addDeadline(asking, System.currentTimeMillis(), Set.of()).thenApply(added -> asking);
+    }
+
+    private Message withRequest(Message message, String reference, String key) {
+        return message.with(
+                message.properties().withReceipt(new ReceiptRequest(ids.apply(message.topic(), key), reference)));
+    }
+
+    /**
+     * For a message that is accepted already. Beyond the limit, only answers of clients give receipts.
+     *
+     * @param named light queues that its sender has chosen
+     */
+    public CompletionStage<Void> expectAccepted(Message asking, long storedAtMillis, Set<QueueName> named) {
+        return addDeadline(asking, storedAtMillis, named).exceptionallyCompose(fault -> {
+            if (GatewayException.of(fault).category() != Category.REFUSED) {
+                return CompletableFuture.failedStage(fault);
+            }
+            unwatched.increment();
+            if (log.isDue()) {
+                LOG.warn(
+                        "topic={} gets a receipt only if a client answers: {}",
+                        asking.topic(),
+                        GatewayException.plainText(fault));
+            }
+            return CompletableFuture.completedStage(null);
+        });
+    }
+
+    /** The same receipts for delayed messages, which are accepted before their time. */
+    public Receipts withoutRefusals() {
+        return new Receipts() {
+            @Override
+            public CompletionStage<Message> expect(Message message, String reference, String key) {
+                Message asking = withRequest(message, reference, key);
+                return expectAccepted(asking, System.currentTimeMillis(), Set.of())
+                        .thenApply(added -> asking);
+            }
+
+            @Override
+            public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
+                return ReceiptDesk.this.report(client, message, outcome);
+            }
+        };
+    }
+
+    private CompletionStage<Void> addDeadline(Message asking, long sentAtMillis, Set<QueueName> named) {
+        long now = System.currentTimeMillis();
+        long expiresAt = asking.properties().expiresAtMillis();
+        Outcome outcome = !hasReceiver(asking.topic(), named)
+                ? Outcome.NO_RECEIVER
+                : expiresAt == 0 ? Outcome.TIMEOUT : Outcome.EXPIRED;
+        long deadline = expiresAt == 0
+                ? sentAtMillis + settings.timeout().toMillis()
+                : Math.min(expiresAt, Long.MAX_VALUE / 2) + AFTER_EXPIRY_MILLIS;
+        long dueAt = outcome.equals(Outcome.NO_RECEIVER) ? now : Math.max(deadline, now + SHORTEST_MILLIS);
+        String id = Objects.requireNonNull(asking.properties().receipt()).messageId();
+        String owner = asking.publisher() == null ? "" : asking.publisher().value();
+        return timetable.add(
+                new Entry(id, "", owner, dueAt, ReceiptJson.of(asking, null, outcome, dueAt, gateway), false),
+                new Quota(settings.most(), Math.max(1, settings.most() / CLIENTS_IN_LIMIT)));
+    }
+
+    /** Of a message to one client, subscribers give no receipts. */
+    private boolean hasReceiver(TopicName topic, Set<QueueName> named) {
+        return named.stream().anyMatch(queues::isWanted)
+                || (topic.addressee() == null ? !queues.routedTo(topic).isEmpty() : queues.directQueue(topic) != null);
+    }
+
+    /** The receipt is added first, so that a crash cannot leave the message without any. */
+    @Override
+    public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
+        ReceiptRequest request = Objects.requireNonNull(message.properties().receipt());
+        long now = System.currentTimeMillis();
+        Entry receipt = new Entry(
+                ReceiptJson.idOf(request, client, outcome),
+                "",
+                "",
+                now,
+                ReceiptJson.of(message, client, outcome, now, gateway),
+                false);
+        return timetable
+                .add(receipt, Quota.NONE)
+                .thenAcceptBoth(timetable.cancel(request.messageId()), (added, waited) -> {});
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.event;
+
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.Receipts.Outcome;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.format.LmqNames;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON text of a receipt: see docs/receipts.md. */
+final class ReceiptJson {
+    static final String TYPE = "receipt";
+
+    /** Stands for the client in the topic of a receipt that names none. */
+    private static final ClientId NOBODY = new ClientId("$none");
+
+    private ReceiptJson() {}
+
+    /** The same for a repetition. The client is null if none has answered. */
+    static String idOf(ReceiptRequest request, @Nullable ClientId client, Outcome outcome) {
+        String about = client == null ? outcome.result() : outcome.result() + ' ' + client;
+        return request.messageId() + '-' + LmqNames.sha256(about).substring(0, 16);
+    }
+
+    /** The receipt as MQTT subscribers get it. */
+    static Message of(Message about, @Nullable ClientId client, Outcome outcome, long atMillis, String gateway) {
+        ReceiptRequest request = Objects.requireNonNull(about.properties().receipt());
+        ClientId named = client == null ? about.topic().addressee() : client;
+        JsonObject json = new JsonObject();
+        json.addProperty("id", idOf(request, client, outcome));
+        json.addProperty("type", TYPE);
+        json.addProperty("result", outcome.result());
+        if (!outcome.reason().isEmpty()) {
+            json.addProperty("reason", outcome.reason());
+        }
+        if (outcome.reasonCode() != 0) {
+            json.addProperty("reasonCode", outcome.reasonCode());
+        }
+        json.addProperty("reference", request.reference());
+        json.addProperty("message", request.messageId());
+        json.addProperty("topic", about.topic().value());
+        if (named != null) {
+            json.addProperty("client", named.value());
+        }
+        json.addProperty("time", Instant.ofEpochMilli(atMillis).toString());
+        json.addProperty("gateway", gateway);
+        String topic = ClientTopics.topicOf(gateway, named == null ? NOBODY : named, ClientTopics.RECEIPT);
+        return new Message(
+                new TopicName(
+                        TopicName.fault(topic) == null
+                                ? topic
+                                : ClientTopics.topicOf(gateway, NOBODY, ClientTopics.RECEIPT)),
+                Payload.ofUtf8(json.toString()),
+                Qos.AT_LEAST_ONCE,
+                false,
+                null);
+    }
+}

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.event;
+
+import com.google.gson.JsonParser;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
+import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+
+/**
+ * Publishes the receipts that are due: in the events topic, from which the webhook takes them too, and to MQTT
+ * subscribers. Finds them again by the id of their message. Safe for any thread.
+ */
+public final class ReceiptPublisher implements TimetableWorker.Work {
+    private final String topic;
+    private final Cluster cluster;
+    private final EventTopic events;
+    private final SystemMessages subscribers;
+
+    public ReceiptPublisher(
+            String topic,
+            EventPublisher.Stores stores,
+            RouteTable routes,
+            String gateway,
+            Scheduler scheduler,
+            Meters meters) {
+        this.topic = topic;
+        this.cluster = stores.cluster();
+        this.events =
+                new EventTopic(topic, gateway, stores.topics(), cluster.calls().sends(), scheduler, meters);
+        this.subscribers = new SystemMessages(routes, stores.queues());
+    }
+
+    @Override
+    public List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure) {
+        List<Message> messages = entries.stream().map(this::eventOf).toList();
+        CompletionStage<Set<Object>> unsent = events.sendOnce(messages).thenApply(Set::copyOf);
+        return IntStream.range(0, entries.size())
+                .mapToObj(i -> toSubscribers(entries.get(i)).thenAcceptBoth(unsent, (done, failed) -> {
+                    if (failed.contains(messages.get(i))) {
+                        throw new GatewayException(Category.RETRY, "topic " + topic + " has not stored it");
+                    }
+                }))
+                .toList();
+    }
+
+    private Message eventOf(Entry entry) {
+        byte[] body = entry.message().payload().bytes();
+        return events.message(ReceiptJson.TYPE, keyOf(messageIdIn(body)), body);
+    }
+
+    private CompletionStage<Void> toSubscribers(Entry entry) {
+        return subscribers.publish(
+                entry.message(),
+                filter -> SystemTopics.showsClients(filter.value())
+                        && filter.value().endsWith(ClientTopics.RECEIPT),
+                "receipt-" + entry.id(),
+                entry.mayBeDone());
+    }
+
+    private static String messageIdIn(byte[] receipt) {
+        return JsonParser.parseString(new String(receipt, StandardCharsets.UTF_8))
+                .getAsJsonObject()
+                .get("message")
+                .getAsString();
+    }
+
+    /** What the producer of a message knows as its id. */
+    private static String keyOf(String messageId) {
+        return messageId.substring(messageId.indexOf('.') + 1);
+    }
+
+    /** The latest published receipts of a message, as JSON. */
+    public CompletionStage<List<String>> find(String messageId) {
+        return cluster.routes().queues(topic).thenCompose(exists -> {
+            List<CompletableFuture<List<MessageExt>>> answers = cluster.answering().stream()
+                    .filter(broker -> exists.isPresent())
+                    .map(broker -> cluster.calls()
+                            .keys()
+                            .findLatest(broker, topic, keyOf(messageId), Long.MAX_VALUE)
+                            .toCompletableFuture())
+                    .toList();
+            return Stages.all(answers)
+                    .thenApply(done -> answers.stream()
+                            .flatMap(answer -> answer.join().stream())
+                            .filter(stored -> ReceiptJson.TYPE.equals(stored.getTags())
+                                    && messageId.equals(messageIdIn(stored.getBody())))
+                            .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp))
+                            .map(stored -> new String(stored.getBody(), StandardCharsets.UTF_8))
+                            .distinct()
+                            .toList());
+        });
+    }
+}

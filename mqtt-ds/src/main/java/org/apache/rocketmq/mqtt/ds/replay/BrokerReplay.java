@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replay at one broker. It scans old messages itself. Near the end it joins the {@link LogTail}, and scans on up to
+ * the first message that it gets from there. If its client is too slow, it leaves the tail and scans again.
+ */
+final class BrokerReplay {
+    /** Of new messages that the client has not taken. */
+    private static final long MOST_BYTES = 2 << 20;
+
+    private static final long BYTES_WITHOUT_MEMORY = 64 << 10;
+
+    final Broker broker;
+    private final ReplayContext context;
+    private final TopicHistory history;
+    private final TopicFilter topics;
+    private final Predicate<TopicName> isWanted;
+    private final long sinceMillis;
+    private final Runnable onChange;
+    private final ArrayDeque<LogEntry> fromTail = new ArrayDeque<>(0);
+    private long bytesFromTail;
+    private long reportedBytes;
+
+    /** The client has had the messages before this log position; -1 until one was new enough for {@link #sinceMillis}. */
+    private long position;
+
+    /** Null while all messages come from the tail. */
+    private @Nullable MergedScan scan;
+
+    /** How far the log was known when the scan came near its end; -1 before. */
+    private long nearEnd = -1;
+
+    private @Nullable LogTail tail;
+
+    /** Messages from this log position on come from the tail. */
+    private long seam = Long.MAX_VALUE;
+
+    /** The position when the scan ended. A client may name one that the log has not reached yet. */
+    private long sentBeforeTail;
+
+    private @Nullable LogEntry next;
+    private boolean isReading;
+    private boolean isClosed;
+    private int failures;
+    private @Nullable String problem;
+
+    /** @param onChange called when {@link #peek} may have another result */
+    BrokerReplay(
+            ReplayContext context,
+            TopicHistory history,
+            Broker broker,
+            TopicFilter topics,
+            Predicate<TopicName> isWanted,
+            ReplayPosition from,
+            Runnable onChange) {
+        this.context = context;
+        this.history = history;
+        this.broker = broker;
+        this.topics = topics;
+        this.isWanted = isWanted;
+        this.sinceMillis = from.sinceMillis();
+        this.position = from.at(broker.name());
+        this.onChange = onChange;
+        startScan();
+    }
+
+    private void startScan() {
+        leaveTail();
+        next = null;
+        nearEnd = -1;
+        ReplayPosition since = ReplayPosition.since(sinceMillis);
+        scan = new MergedScan(
+                context, history, broker, position < 0 ? since : since.with(broker.name(), position), isWanted);
+    }
+
+    private void leaveTail() {
+        if (tail != null) {
+            history.leave(broker, tail, this);
+        }
+        tail = null;
+        seam = Long.MAX_VALUE;
+        fromTail.clear();
+        bytesFromTail = 0;
+    }
+
+    TopicFilter topics() {
+        return topics;
+    }
+
+    long position() {
+        return position;
+    }
+
+    boolean isLive() {
+        return scan == null;
+    }
+
+    @Nullable
+    String problem() {
+        return scan == null && tail != null ? tail.problem() : problem;
+    }
+
+    /** The next message; null if there is none yet. Starts to read if necessary. */
+    @Nullable
+    LogEntry peek() {
+        if (next == null && scan != null && !isReading) {
+            next = fromScan(scan);
+        }
+        if (next == null && scan == null) {
+            next = fromTail();
+        }
+        return next;
+    }
+
+    /** The client gets the result of {@link #peek}. */
+    void advance() {
+        position = Math.max(position, Objects.requireNonNull(next).position() + 1);
+        next = null;
+    }
+
+    private boolean isUnsent(LogEntry entry) {
+        return position < 0 ? entry.stored().storedAtMillis() >= sinceMillis : entry.position() >= position;
+    }
+
+    private void passTo(long reached) {
+        if (position >= 0 || sinceMillis == 0) {
+            position = Math.max(position, reached);
+        }
+    }
+
+    private @Nullable LogEntry fromScan(MergedScan source) {
+        if (source.isOutdated()) {
+            startScan();
+            return fromScan(Objects.requireNonNull(scan));
+        }
+        for (LogEntry entry = source.poll(); entry != null && entry.position() < seam; entry = source.poll()) {
+            if (isUnsent(entry)) {
+                return entry;
+            }
+        }
+        if (nearEnd < 0 && source.isNearEnd()) {
+            nearEnd = source.horizon();
+        }
+        if (tail == null && nearEnd >= 0 && source.reached() >= nearEnd) { // or a new tail would read old messages
+            tail = history.join(broker, source.reached(), this);
+            seam = Math.max(tail.reached(), source.reached());
+            source.raiseHorizon(seam);
+        }
+        passTo(Math.min(seam, source.reached()));
+        if (source.reached() >= seam) {
+            scan = null;
+            sentBeforeTail = position;
+        } else {
+            read(source);
+        }
+        return null;
+    }
+
+    private void read(MergedScan source) {
+        isReading = true;
+        CompletionStage<Void> unused = context.inTurn(
+                        broker, () -> isClosed ? CompletableFuture.completedStage(0) : source.step(false))
+                .whenComplete((done, fault) -> {
+                    problem = fault == null ? null : GatewayException.plainText(fault);
+                    if (fault == null) {
+                        failures = 0;
+                        context.thread.execute(this::readDone);
+                    } else {
+                        context.after(ReplayContext.RETRIES.pauseMillis(failures++), this::readDone);
+                        context.thread.execute(onChange); // other brokers need not wait for this one
+                    }
+                });
+    }
+
+    private void readDone() {
+        isReading = false;
+        onChange.run();
+    }
+
+    private @Nullable LogEntry fromTail() {
+        for (LogEntry entry = fromTail.poll(); entry != null; entry = fromTail.poll()) {
+            bytesFromTail -= entry.stored().weight();
+            // A queue that the name server has listed late may have messages before the position.
+            boolean isLate = position >= 0
+                    && entry.position() >= sentBeforeTail
+                    && entry.stored().storedAtMillis() >= sinceMillis;
+            if (entry.position() >= seam && (isUnsent(entry) || isLate)) {
+                return entry;
+            }
+        }
+        passTo(Objects.requireNonNull(tail).reached());
+        return null;
+    }
+
+    /** For the tail, which calls {@link #newAdded} afterwards. */
+    void addNew(LogEntry entry) {
+        if (isWanted.test(entry.topic())) {
+            fromTail.add(entry);
+            bytesFromTail += entry.stored().weight();
+        }
+    }
+
+    void newAdded() {
+        onChange.run();
+        if (bytesFromTail > (context.lacksMemory() ? BYTES_WITHOUT_MEMORY : MOST_BYTES)) {
+            startScan();
+            onChange.run();
+        }
+    }
+
+    /** The client takes no messages now. What was read ahead stays only while there is memory. */
+    void rest() {
+        if (scan != null && !isReading && context.lacksMemory()) {
+            scan.rewind();
+        }
+        long bytes = isClosed ? 0 : bytesFromTail + (scan == null ? 0 : scan.bytes());
+        context.bytes += bytes - reportedBytes;
+        reportedBytes = bytes;
+    }
+
+    void close() {
+        isClosed = true;
+        leaveTail();
+        rest();
+    }
+}

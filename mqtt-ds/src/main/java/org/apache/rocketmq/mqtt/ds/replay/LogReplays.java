@@ -1,0 +1,172 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+import org.jspecify.annotations.Nullable;
+
+/** The replays of this gateway. Owns the thread {@code mqtt-replay}, which runs only while it has work. Any thread. */
+public final class LogReplays implements Replays, AutoCloseable {
+    private static final long IDLE_SECONDS = 30;
+
+    /** Each replay has a bounded number of tasks. Those that come after the end are not needed. */
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            DaemonThreads.named("mqtt-replay"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final ReplayContext context;
+    private final boolean hasPrivateP2p;
+    private final BooleanSupplier allSupport;
+    private final int most;
+    private final AtomicInteger open = new AtomicInteger();
+
+    // owned by the replay thread
+    private final Map<String, TopicHistory> histories = new HashMap<>();
+    private final Set<TopicReplay> replays = new LinkedHashSet<>();
+
+    /** @param allSupport whether every gateway could continue a replay */
+    public LogReplays(
+            Cluster cluster,
+            ParentTopics parents,
+            boolean hasPrivateP2p,
+            BooleanSupplier allSupport,
+            ReplaySettings settings,
+            Scheduler scheduler,
+            Meters meters) {
+        thread.allowCoreThreadTimeOut(true);
+        this.context = new ReplayContext(cluster, parents, settings, thread, scheduler, meters);
+        this.hasPrivateP2p = hasPrivateP2p;
+        this.allSupport = allSupport;
+        this.most = settings.most();
+        meters.gauge("mqtt_replays", open::get);
+    }
+
+    @Override
+    public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
+        if (!allSupport.getAsBoolean()) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.REFUSED, "replays are " + Feature.NOT_YET));
+        }
+        ReplayPosition wanted = ReplayPosition.parse(from, System.currentTimeMillis());
+        String parent = context.parents.of(topics.firstLevel());
+        return context.cluster.routes().queues(parent).thenCompose(queues -> {
+            if (context.cluster.routes().isCompacted(parent)) { // its pulls show no positions in the commit log
+                throw new GatewayException(
+                        Category.REFUSED, parent + " is a compaction topic (expected: one that keeps its messages)");
+            }
+            return from.equals(ReplayPosition.LATEST) ? withLogEnds(wanted) : CompletableFuture.completedStage(wanted);
+        });
+    }
+
+    /** The clocks of brokers may differ from that of the gateway. */
+    private CompletionStage<ReplayPosition> withLogEnds(ReplayPosition now) {
+        return context.cluster.commitLogs().currentMarks(System.nanoTime()).thenApply(ends -> {
+            Map<String, Long> known = new HashMap<>(ends.marks());
+            known.values().removeIf(mark -> mark == StartPoint.UNKNOWN);
+            return new ReplayPosition(new StartPoint(known), now.sinceMillis());
+        });
+    }
+
+    @Override
+    public @Nullable Replay open(TopicFilter topics, ClientId reader, ReplayPosition from) {
+        if (open.incrementAndGet() > most) {
+            open.decrementAndGet();
+            return null;
+        }
+        String parent = context.parents.of(topics.firstLevel());
+        Predicate<TopicName> isWanted = topic -> topics.matches(topic)
+                && (!hasPrivateP2p || topic.addressee() == null || reader.equals(topic.addressee()));
+        CompletableFuture<TopicReplay> opened = CompletableFuture.supplyAsync(
+                () -> {
+                    TopicHistory history =
+                            histories.computeIfAbsent(parent, first -> new TopicHistory(context, parent));
+                    TopicReplay replay = new TopicReplay(context, history, topics, reader, isWanted, from);
+                    replays.add(replay);
+                    history.add(replay);
+                    return replay;
+                },
+                thread);
+        return new Replay() {
+            @Override
+            public CompletionStage<Page> next() {
+                CompletableFuture<Page> page = new CompletableFuture<>();
+                return opened.thenAcceptAsync(replay -> replay.next(page), thread)
+                        .thenCompose(asked -> page);
+            }
+
+            @Override
+            public void close() {
+                open.decrementAndGet();
+                thread.execute(() -> end(parent, opened.join()));
+            }
+        };
+    }
+
+    private void end(String parent, TopicReplay replay) {
+        replay.close();
+        replays.remove(replay);
+        histories.computeIfPresent(parent, (same, history) -> history.remove(replay) ? null : history);
+    }
+
+    @Override
+    public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message) {
+        Broker broker = context.cluster.broker(message.broker());
+        if (broker == null) {
+            return CompletableFuture.failedStage(new GatewayException(
+                    Category.RETRY, "broker " + message.broker() + " is unknown (expected: listed by a name server)"));
+        }
+        return context.cluster
+                .calls()
+                .messageAt(broker, message.place() - message.offset())
+                .thenApply(found -> found.stream()
+                        .flatMap(read -> LogEntry.in(read, broker, context.parents, topic -> true).stream())
+                        .filter(entry -> entry.position() == message.place())
+                        .map(LogEntry::stored)
+                        .findFirst());
+    }
+
+    @Override
+    public CompletionStage<List<Status>> running() {
+        return CompletableFuture.supplyAsync(
+                () -> replays.stream().map(TopicReplay::status).toList(), thread);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the consume queues that a parent topic has at one broker, in the order of the commit log. So one log position
+ * says how far a reader is. A message waits until no queue can have an earlier one: a broker fills its queues in the order
+ * of the log, so a queue that is empty after a message was seen has nothing before it. One step at a time.
+ */
+final class MergedScan {
+    /** Messages in a queue that one step reads. */
+    private static final int NEAR = 256;
+
+    private final ReplayContext context;
+    private final TopicHistory history;
+    private final Broker broker;
+    private final ReplayPosition from;
+    private final Predicate<TopicName> isWanted;
+    private final long generation;
+    private final List<QueueScan> queues = new ArrayList<>();
+
+    /** All messages before this log position are in their queues. */
+    private long horizon;
+
+    /** @param from the scan also returns a few messages before it */
+    MergedScan(
+            ReplayContext context,
+            TopicHistory history,
+            Broker broker,
+            ReplayPosition from,
+            Predicate<TopicName> isWanted) {
+        this.context = context;
+        this.history = history;
+        this.broker = broker;
+        this.from = from;
+        this.isWanted = isWanted;
+        this.generation = broker.logGeneration();
+        addNewQueues();
+    }
+
+    private void addNewQueues() {
+        List<QueueAddress> all = history.queuesAt(broker);
+        all.subList(queues.size(), all.size())
+                .forEach(queue -> queues.add(new QueueScan(context, queue, from, isWanted)));
+    }
+
+    List<QueueScan> queues() {
+        return queues;
+    }
+
+    /** Whether the broker has lost messages, so that the offsets are not valid any more. */
+    boolean isOutdated() {
+        return broker.logGeneration() != generation;
+    }
+
+    long horizon() {
+        return horizon;
+    }
+
+    /** Another reader has seen a message before this log position. */
+    void raiseHorizon(long position) {
+        horizon = Math.max(horizon, position);
+    }
+
+    private long completeTo() {
+        long position = Long.MAX_VALUE;
+        for (QueueScan queue : queues) {
+            position = Math.min(position, queue.completeTo);
+        }
+        return position;
+    }
+
+    /** Removes and returns the next message; null if a step is needed, or there is none. */
+    @Nullable
+    LogEntry poll() {
+        QueueScan earliest = null;
+        long position = completeTo();
+        for (QueueScan queue : queues) {
+            LogEntry first = queue.peek();
+            if (first != null && first.position() < position) {
+                earliest = queue;
+                position = first.position();
+            }
+        }
+        return earliest == null ? null : earliest.remove();
+    }
+
+    /** All messages before this log position were returned. Only valid when {@link #poll} has returned null. */
+    long reached() {
+        return completeTo();
+    }
+
+    boolean isNearEnd() {
+        return queues.stream().allMatch(queue -> queue.backlog() < NEAR);
+    }
+
+    boolean isAtEnd() {
+        return queues.size() == history.queuesAt(broker).size()
+                && queues.stream().allMatch(queue -> queue.backlog() == 0 && queue.completeTo >= horizon);
+    }
+
+    long bytes() {
+        return queues.stream().mapToLong(queue -> queue.bytes).sum();
+    }
+
+    void rewind() {
+        queues.forEach(QueueScan::rewind);
+    }
+
+    /**
+     * Reads the queues on which the next message depends.
+     *
+     * @param looksForNews also asks the queues that had no more messages
+     * @return completes on the replay thread when all reads have ended, with the number of messages that were examined
+     */
+    CompletionStage<Integer> step(boolean looksForNews) {
+        addNewQueues();
+        long needed = completeTo();
+        long known = horizon;
+        List<CompletableFuture<Integer>> reads = queues.stream()
+                .filter(queue -> queue.peek() == null)
+                .filter(queue -> looksForNews || queue.backlog() > 0 || queue.completeTo == needed)
+                .map(queue -> read(queue, known).toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                .whenCompleteAsync((done, fault) -> queues.forEach(queue -> raiseHorizon(queue.seenTo)), context.thread)
+                .thenApply(
+                        done -> reads.stream().mapToInt(CompletableFuture::join).sum());
+    }
+
+    private CompletionStage<Integer> read(QueueScan queue, long known) {
+        return queue.read(known)
+                .exceptionallyComposeAsync(
+                        fault -> {
+                            if (history.isListed(queue.queue)
+                                    || !GatewayException.of(fault).isRemoteRefusal()) {
+                                return CompletableFuture.failedStage(fault);
+                            }
+                            queue.markGone(known);
+                            return CompletableFuture.completedStage(0);
+                        },
+                        context.thread);
+    }
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one consume queue forwards, for a {@link MergedScan}. One read at a time. */
+final class QueueScan {
+    /** As many as a broker returns for a pull. */
+    private static final int PER_PULL = 32;
+
+    private static final int MOST_PULLS = 8;
+    private static final int BYTES_PER_READ = 256 << 10;
+
+    /** Approximately, for a message with its properties. */
+    private static final int BYTES_BESIDE_BODY = 500;
+
+    private static final long UNKNOWN = -1;
+
+    final QueueAddress queue;
+    private final ReplayContext context;
+    private final BrokerCalls calls;
+    private final ReplayPosition from;
+    private final Predicate<TopicName> isWanted;
+    private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
+    private long offset = UNKNOWN;
+    private long end;
+    private int perPull = PER_PULL;
+    private int pulls = 1;
+
+    /** The end of the queue when its last message was looked at. */
+    private long probedEnd;
+
+    /** Messages before this log position were read before. */
+    private long readTo;
+
+    /** The queue has no message before this log position that was not read. */
+    long completeTo;
+
+    /** The log position behind the latest message that is known to be in the queue. */
+    long seenTo;
+
+    long bytes;
+
+    QueueScan(ReplayContext context, QueueAddress queue, ReplayPosition from, Predicate<TopicName> isWanted) {
+        this.context = context;
+        this.calls = context.cluster.calls();
+        this.queue = queue;
+        this.from = from;
+        this.isWanted = isWanted;
+    }
+
+    @Nullable
+    LogEntry peek() {
+        return entries.peek();
+    }
+
+    LogEntry remove() {
+        LogEntry first = entries.remove();
+        bytes -= first.stored().weight();
+        return first;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    /** Messages that the last read has left in the queue; {@link Long#MAX_VALUE} before the first. */
+    long backlog() {
+        return offset == UNKNOWN ? Long.MAX_VALUE : end - offset;
+    }
+
+    /** Frees the messages that were read ahead. */
+    void rewind() {
+        LogEntry first = entries.peek();
+        if (first != null) {
+            offset = first.queueOffset();
+            readTo = first.position();
+            completeTo = readTo;
+            pulls = 1;
+            entries.clear();
+            bytes = 0;
+        }
+    }
+
+    /** The topic was deleted at the broker. */
+    void markGone(long horizon) {
+        offset = Math.max(0, offset);
+        end = offset;
+        completeTo = Math.max(completeTo, horizon);
+    }
+
+    /**
+     * @param horizon the broker had added all messages before this log position to their queues before the call
+     * @return the number of messages that were examined
+     */
+    CompletionStage<Integer> read(long horizon) {
+        CompletionStage<Void> located = offset == UNKNOWN ? locate() : CompletableFuture.completedStage(null);
+        return located.thenCompose(done -> probe()).thenCompose(done -> pull(horizon));
+    }
+
+    /** Starts a little early: the position may be inside a batch, and RocketMQ 4.9 finds any message of a millisecond. */
+    private CompletionStage<Void> locate() {
+        long mark = from.at(queue.broker().name());
+        return calls.readableEnd(queue).thenCompose(last -> {
+            CompletionStage<Long> near;
+            if (last == 0 || mark == 0 || (mark < 0 && from.sinceMillis() == 0)) {
+                near = CompletableFuture.completedStage(0L);
+            } else if (mark > 0) {
+                near = new QueueOffsetSearch(calls, queue, mark)
+                        .runBefore(last)
+                        .thenApply(QueueOffsetSearch.Found::offset);
+            } else {
+                near = calls.offsetByTime(queue, from.sinceMillis() - 1);
+            }
+            return near.thenAcceptAsync(
+                    found -> {
+                        end = last;
+                        offset = Math.max(0, Math.min(found, last) - 1);
+                    },
+                    context.thread);
+        });
+    }
+
+    /** The last message shows how far other queues are complete when they have no more: they need not be asked again. */
+    private CompletionStage<Void> probe() {
+        if (offset < probedEnd || backlog() <= MOST_PULLS * PER_PULL) {
+            return CompletableFuture.completedStage(null);
+        }
+        probedEnd = end;
+        return calls.pull(queue, PullFilter.ALL, end - 1, 1, 0).thenAcceptAsync(this::saw, context.thread);
+    }
+
+    void saw(PullResponse pulled) {
+        if (!pulled.messages().isEmpty()) {
+            MessageExt last = pulled.messages().get(pulled.messages().size() - 1);
+            seenTo = Math.max(seenTo, LogEntry.behind(last, queue.broker()));
+        }
+    }
+
+    /** Several pulls run at the same time, since each returns few messages. */
+    private CompletionStage<Integer> pull(long horizon) {
+        long first = offset;
+        int stride = perPull;
+        int count = (int) Math.max(1, Math.min(pulls, (backlog() + stride - 1) / stride));
+        List<CompletableFuture<PullResponse>> answers = IntStream.range(0, count)
+                .mapToObj(i -> calls.pull(
+                                queue, PullFilter.ALL, first + (long) i * stride, i + 1 < count ? stride : PER_PULL, 0)
+                        .toCompletableFuture())
+                .toList();
+        return Stages.all(answers)
+                .thenApplyAsync(
+                        done -> {
+                            int examined = 0;
+                            for (int i = 0; i < count && offset == first + (long) i * stride; i++) {
+                                examined += take(answers.get(i).join(), horizon);
+                            }
+                            context.examined.add(examined);
+                            return examined;
+                        },
+                        context.thread);
+    }
+
+    private int take(PullResponse pulled, long horizon) {
+        List<MessageExt> messages = pulled.messages();
+        long size = 0;
+        for (MessageExt each : messages) {
+            size += BYTES_BESIDE_BODY + (each.getBody() == null ? 0 : each.getBody().length);
+            for (LogEntry entry : LogEntry.in(each, queue.broker(), context.parents, isWanted)) {
+                if (entry.position() >= readTo) {
+                    entries.add(entry);
+                    bytes += entry.stored().weight();
+                }
+            }
+        }
+        if (!messages.isEmpty()) {
+            readTo = Math.max(readTo, LogEntry.behind(messages.get(messages.size() - 1), queue.broker()));
+            seenTo = Math.max(seenTo, readTo);
+        }
+        offset = pulled.outcome() == PullResponse.Outcome.NOTHING_NEW ? offset : pulled.next();
+        end = Math.max(offset, pulled.max());
+        completeTo = Math.max(Math.max(completeTo, readTo), backlog() == 0 ? horizon : 0);
+        if (!messages.isEmpty() && backlog() > 0) { // a broker returns fewer if they are large, or on disk
+            perPull = Math.min(PER_PULL, messages.size());
+            pulls = (int) Math.max(1, Math.min(MOST_PULLS, BYTES_PER_READ / size));
+        }
+        return messages.size();
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.Cluster;
+import org.apache.rocketmq.mqtt.ds.broker.RequestQueue;
+import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
+
+/** What the replays of a gateway share: their thread, and the limits that protect other traffic. Replay thread only. */
+final class ReplayContext {
+    static final Backoff RETRIES = new Backoff(100, 2_000);
+
+    /** Replays that read old messages from one broker at a time. The others wait for their turn. */
+    private static final int READERS_OF_BROKER = 2;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    final Cluster cluster;
+    final ParentTopics parents;
+    final Executor thread;
+    final Meters.Counter examined;
+    private final Scheduler scheduler;
+    private final long nanosPerMessage;
+    private final long mostBytes;
+    private final Map<Broker, RequestQueue> turns = new HashMap<>();
+    private long pausedUntilNanos = System.nanoTime();
+
+    /** Messages that replays have read, and that their clients have not taken yet. */
+    long bytes;
+
+    ReplayContext(
+            Cluster cluster,
+            ParentTopics parents,
+            ReplaySettings settings,
+            Executor thread,
+            Scheduler scheduler,
+            Meters meters) {
+        this.cluster = cluster;
+        this.parents = parents;
+        this.thread = thread;
+        this.scheduler = scheduler;
+        this.nanosPerMessage = TimeUnit.SECONDS.toNanos(1) / settings.messagesPerSecond();
+        this.mostBytes = settings.memory();
+        this.examined = meters.counter("mqtt_replay_examined");
+    }
+
+    boolean lacksMemory() {
+        return bytes > mostBytes;
+    }
+
+    void after(long millis, Runnable task) {
+        scheduler.after(millis, () -> thread.execute(task));
+    }
+
+    /**
+     * Reads old messages when it is the turn of this replay, and the rate allows it.
+     *
+     * @param step completes on the replay thread, with the number of messages that it has examined
+     */
+    CompletionStage<Void> inTurn(Broker broker, Supplier<CompletionStage<Integer>> step) {
+        return turns.computeIfAbsent(broker, first -> new RequestQueue(READERS_OF_BROKER))
+                .run(() -> pause().thenCompose(over -> {
+                    long begin = System.nanoTime();
+                    return step.get().thenAccept(messages -> charge(begin, messages));
+                }));
+    }
+
+    private CompletionStage<Void> pause() {
+        long millis = (pausedUntilNanos - System.nanoTime()) / NANOS_PER_MILLI;
+        if (millis <= 0) {
+            return CompletableFuture.completedStage(null);
+        }
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        after(millis, () -> over.complete(null));
+        return over;
+    }
+
+    private void charge(long beginNanos, int messages) {
+        pausedUntilNanos =
+                (pausedUntilNanos - beginNanos > 0 ? pausedUntilNanos : beginNanos) + messages * nanosPerMessage;
+    }
+}

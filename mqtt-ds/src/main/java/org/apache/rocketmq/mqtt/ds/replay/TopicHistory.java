@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.replay;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The consume queues that have the messages of one first level, and their tails. The default topic belongs to them: it has
+ * the messages from times when the parent topic was missing. Lives while it has replays.
+ */
+final class TopicHistory {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicHistory.class);
+    private static final long REFRESH_MILLIS = 10_000;
+
+    /** The first message creates the topic. */
+    private static final long WHILE_MISSING_MILLIS = 1_000;
+
+    private final ReplayContext context;
+    private final String parent;
+
+    /** Each list only grows: the name server forgets the queues of a broker that is down. */
+    private final Map<Broker, List<QueueAddress>> queues = new LinkedHashMap<>();
+
+    private final Map<Broker, LogTail> tails = new HashMap<>();
+    private final Set<TopicReplay> replays = new LinkedHashSet<>();
+    private Set<QueueAddress> listed = Set.of();
+    private long refreshes;
+
+    TopicHistory(ReplayContext context, String parent) {
+        this.context = context;
+        this.parent = parent;
+    }
+
+    /** The replay begins when the queues are known anew. */
+    void add(TopicReplay replay) {
+        replays.add(replay);
+        refresh();
+    }
+
+    /** @return whether that was the last one */
+    boolean remove(TopicReplay replay) {
+        replays.remove(replay);
+        return replays.isEmpty();
+    }
+
+    private void refresh() {
+        long refresh = ++refreshes;
+        List<TopicReplay> waiting = List.copyOf(replays);
+        CompletionStage<List<QueueAddress>> own = readable(parent);
+        CompletionStage<?> unused = own.thenCombine(
+                        readable(context.parents.defaultTopic()),
+                        (some, more) -> Stream.concat(some.stream(), more.stream())
+                                .distinct()
+                                .toList())
+                .whenCompleteAsync(
+                        (found, fault) -> {
+                            if (fault == null) {
+                                use(found);
+                                waiting.forEach(replay -> replay.brokersKnown(queues.keySet()));
+                            } else {
+                                LOG.debug("topic={} its queues are not known: {}", parent, fault.toString());
+                            }
+                            boolean isKnown = fault == null
+                                    && found.stream()
+                                            .anyMatch(each -> each.topic().equals(parent));
+                            context.after(isKnown ? REFRESH_MILLIS : WHILE_MISSING_MILLIS, () -> {
+                                if (refresh == refreshes && !replays.isEmpty()) {
+                                    refresh();
+                                }
+                            });
+                        },
+                        context.thread);
+    }
+
+    private CompletionStage<List<QueueAddress>> readable(String topic) {
+        return context.cluster
+                .routes()
+                .queues(topic)
+                .thenApply(found -> found.map(TopicQueues::readable).orElse(List.of()));
+    }
+
+    private void use(List<QueueAddress> found) {
+        boolean isChanged = !listed.containsAll(found);
+        listed = Set.copyOf(found);
+        for (QueueAddress queue : found) {
+            List<QueueAddress> atBroker = queues.computeIfAbsent(queue.broker(), first -> new ArrayList<>());
+            if (!atBroker.contains(queue)) {
+                atBroker.add(queue);
+            }
+        }
+        if (isChanged) {
+            tails.values().forEach(LogTail::wake);
+        }
+    }
+
+    List<QueueAddress> queuesAt(Broker broker) {
+        return queues.getOrDefault(broker, List.of());
+    }
+
+    boolean isListed(QueueAddress queue) {
+        return listed.contains(queue);
+    }
+
+    /** @param from where a new tail starts */
+    LogTail join(Broker broker, long from, BrokerReplay reader) {
+        LogTail tail = tails.computeIfAbsent(broker, first -> new LogTail(context, this, broker, from));
+        tail.add(reader);
+        return tail;
+    }
+
+    void leave(Broker broker, LogTail tail, BrokerReplay reader) {
+        tail.remove(reader);
+        if (tail.isUnused()) {
+            tails.remove(broker, tail);
+        }
+    }
+}
