@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
 import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
+import org.apache.rocketmq.mqtt.bench.load.AdminApi;
 import org.apache.rocketmq.mqtt.bench.load.MetricsPage;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
@@ -155,6 +156,14 @@ public final class Cluster implements AutoCloseable {
     /** @param path of a gateway or a metadata member, for example "/metrics" */
     URI page(Node node, String path) {
         return URI.create("http://" + layout.address(node) + ":" + layout.port(Port.PAGES) + path);
+    }
+
+    /** Of each gateway, without links. */
+    List<AdminApi> apis() {
+        return layout.nodes(Role.GATEWAY).stream()
+                .map(gateway ->
+                        new AdminApi(page(gateway, ""), commands.home(gateway).resolve("data/node/admin-token")))
+                .toList();
     }
 
     /** The member that says it leads; none during an election. */

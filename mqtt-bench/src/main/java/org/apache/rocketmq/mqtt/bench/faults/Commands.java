@@ -36,6 +36,10 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             "-XX:Tier4CompileThreshold=2000000",
             "-XX:Tier4BackEdgeThreshold=500000");
 
+    /** Replays and receipts need rules that allow them. */
+    private static final String RULES =
+            "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS + "\nallow both\n";
+
     Path home(Node node) {
         return work.resolve(node.toString());
     }
@@ -65,6 +69,11 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                         home.resolve("logs/process.out").toFile()));
         process.environment().keySet().removeIf(name -> name.startsWith("MQTT_"));
         setEnvironment(node, process.environment());
+        // only runs with faults have links, and an earlier release does not understand the rules
+        if (node.role() == Role.GATEWAY && layout.proxied() && programs.former().isEmpty()) {
+            Path rules = Files.writeString(home.resolve("acl.conf"), RULES);
+            process.environment().put("MQTT_ACL_FILE", rules.toString());
+        }
         if (stage == Stage.COMPATIBLE) {
             process.environment().put("MQTT_COMPATIBLE_WITH", FORMER_RELEASE);
         }

@@ -51,9 +51,10 @@ public final class FaultTest implements Scenario {
         try (Cluster cluster = Cluster.start(options, setup);
                 EventLog log = new EventLog(Path.of(options.get("work"), "history.jsonl"));
                 MqttServers servers = cluster.servers(options, CLIENT_TIMEOUT_MILLIS);
-                FaultRun run = new FaultRun(options, servers, log, seed)) {
+                FaultRun run = new FaultRun(options, servers, log, seed);
+                Features features = new Features(run, cluster.apis(), options)) {
             System.err.println("the cluster runs");
-            run(options, cluster, run, schedule, report);
+            run(options, cluster, run, features, schedule, report);
         }
         if (!report.ok()) {
             String given = options.given().replaceAll(" --(seed|work|distribution) \\S+", "");
@@ -102,20 +103,24 @@ public final class FaultTest implements Scenario {
     /** Room for all messages of the run, so that only the fault fills a disk. */
     private static long diskBytes(Options options) {
         long perSecond = options.number("rate") * 2L + options.number("group-rate"); // with bursts
+        perSecond += options.number("feature-rate") * Features.STORED_FOR_EACH;
         long seconds = options.number("minutes") * 60L + options.number("warmup") * 2L;
         return SPARE_DISK_BYTES + perSecond * seconds * STORED_MESSAGE_BYTES;
     }
 
     @SuppressWarnings("try") // the load goes on until it is closed
-    private static void run(Options options, Cluster cluster, FaultRun run, List<Fault> schedule, Report report)
+    private static void run(
+            Options options, Cluster cluster, FaultRun run, Features features, List<Fault> schedule, Report report)
             throws IOException {
         run.start(options);
+        features.start();
         Phase phase = run.clients.timings().begin(System.nanoTime());
         FaultInjector injector = new FaultInjector(cluster, run);
         long warm;
         try (Pacer load = new Pacer(options.number("rate"), run.clients::send);
                 Pacer bursts = run.bursts(options.number("rate"));
-                Pacer toGroups = run.groups.load()) {
+                Pacer toGroups = run.groups.load();
+                Pacer ofFeatures = features.load()) {
             Pacer.sleep(options.number("warmup"));
             warm = System.nanoTime();
             injector.run(schedule, Duration.ofMinutes(options.number("minutes")));
@@ -130,6 +135,7 @@ public final class FaultTest implements Scenario {
                 report);
         run.clients.reconnectSubscribers(report);
         run.groups.finish(options.number("quiet"), report);
+        features.finish(options.number("quiet"), report);
         injector.describe(report);
         Duration silence = Duration.ofMillis(Scene.KEEP_ALIVE_SECONDS * 1_500L);
         WillChecker.Times times =
@@ -139,6 +145,7 @@ public final class FaultTest implements Scenario {
         run.clients.describeAfterFaults(report);
         run.redeliveries.describe(report);
         run.groups.describe(report);
+        features.describe(report);
         run.takeovers.faults().forEach(report::fault);
         run.scene.violations.forEach(report::fault);
         run.scene.failures.forEach(report::fault);

@@ -125,6 +125,11 @@ final class RedeliveryChecker {
         }
     }
 
+    /** Final when the publisher has the PUBACK. */
+    synchronized boolean mayBeStoredTwice(Stamp message) {
+        return republished.contains(message);
+    }
+
     synchronized void arrived(String name, Stamp message, int packetId, boolean dup, long now) {
         Client client = client(name);
         Delivery delivery = new Delivery(packetId, client.gateways.size() - 1, now);

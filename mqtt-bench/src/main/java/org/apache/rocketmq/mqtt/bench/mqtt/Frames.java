@@ -25,6 +25,7 @@ final class Frames {
     private static final int WILL = 0x04;
     private static final int WILL_RETAIN = 0x20;
     private static final int USER_AND_PASSWORD = 0xC0;
+    private static final String RECEIPT = "mqttReceipt";
 
     /** How long a server must keep the sessions of clients of MQTT 5.0 that are not clean. */
     private static final int SESSION_EXPIRY_SECONDS = 86_400;
@@ -78,13 +79,29 @@ final class Frames {
     static void publish(ByteBuf out, boolean mqtt5, Publish message, int packetId, boolean dup) {
         int qos = message.qos();
         int flags = (dup ? DUP : 0) | (qos << 1) | (message.retain() ? RETAIN : 0);
-        int length = size(message.topic()) + (qos > 0 ? 2 : 0) + (mqtt5 ? 1 : 0) + message.payloadBytes();
+        int properties = (message.receipt().isEmpty() ? 0 : 1 + size(RECEIPT) + size(message.receipt()))
+                + (message.expirySeconds() == 0 ? 0 : 5);
+        if (properties > (mqtt5 ? 0x7F : 0)) {
+            throw new IllegalArgumentException(
+                    properties + " bytes of properties (expected: up to 127, with MQTT 5.0)");
+        }
+        int length = size(message.topic()) + (qos > 0 ? 2 : 0) + (mqtt5 ? 1 + properties : 0) + message.payloadBytes();
         header(out, (PUBLISH << 4) | flags, length);
         string(out, message.topic());
         if (qos > 0) {
             out.writeShort(packetId);
         }
-        noProperties(out, mqtt5);
+        if (mqtt5) {
+            out.writeByte(properties);
+        }
+        if (!message.receipt().isEmpty()) {
+            out.writeByte(PropertyReader.USER_PROPERTY);
+            string(out, RECEIPT);
+            string(out, message.receipt());
+        }
+        if (message.expirySeconds() != 0) {
+            out.writeByte(PropertyReader.MESSAGE_EXPIRY).writeInt(message.expirySeconds());
+        }
         message.writePayload(out);
     }
 

@@ -119,6 +119,12 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         loop.execute(() -> session.subscribe(filter, qos, accepted));
     }
 
+    /** Replaces all subscriptions of a clean session. Only between two connections. */
+    public void subscribeOnly(String filter, int qos) {
+        loop.execute(session::forgetSubscriptions);
+        subscribe(filter, qos);
+    }
+
     @Override
     public void publish(Supplier<@Nullable Publish> next, int most) {
         if (!loop.inEventLoop()) {

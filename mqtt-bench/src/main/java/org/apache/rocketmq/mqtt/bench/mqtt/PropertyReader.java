@@ -5,11 +5,13 @@ import io.netty.buffer.ByteBuf;
 
 /** Reads the properties of an MQTT 5.0 packet (section 2.2.2). Only numbers are of use here. */
 final class PropertyReader {
+    static final int MESSAGE_EXPIRY = 0x02;
     static final int SESSION_EXPIRY = 0x11;
     static final int SERVER_KEEP_ALIVE = 0x13;
     static final int RECEIVE_MAXIMUM = 0x21;
     static final int TOPIC_ALIAS_MAXIMUM = 0x22;
     static final int TOPIC_ALIAS = 0x23;
+    static final int USER_PROPERTY = 0x26;
 
     private PropertyReader() {}
 
@@ -23,10 +25,10 @@ final class PropertyReader {
             int value = switch (property) {
                 case 0x01, 0x17, 0x19, 0x24, 0x25, 0x28, 0x29, 0x2A -> in.readUnsignedByte();
                 case SERVER_KEEP_ALIVE, RECEIVE_MAXIMUM, TOPIC_ALIAS_MAXIMUM, TOPIC_ALIAS -> in.readUnsignedShort();
-                case 0x02, SESSION_EXPIRY, 0x18, 0x27 -> in.readInt();
+                case MESSAGE_EXPIRY, SESSION_EXPIRY, 0x18, 0x27 -> in.readInt();
                 case 0x0B -> variableLength(in);
                 case 0x03, 0x08, 0x09, 0x12, 0x15, 0x16, 0x1A, 0x1C, 0x1F -> skipString(in);
-                case 0x26 -> skipString(in) + skipString(in);
+                case USER_PROPERTY -> skipString(in) + skipString(in);
                 default -> throw new IllegalStateException("property " + property + " (expected: one of MQTT 5.0)");
             };
             found = property == wanted ? value : found;

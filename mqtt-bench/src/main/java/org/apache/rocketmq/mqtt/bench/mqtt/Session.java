@@ -95,6 +95,12 @@ final class Session {
         }
     }
 
+    /** A clean session does not have them on its next connection. */
+    void forgetSubscriptions() {
+        subscriptions.clear();
+        ungranted.clear();
+    }
+
     private void sendSubscribe(String filter, int qos) {
         int id = nextPacketId();
         subscribing.put(id, filter);
@@ -179,6 +185,7 @@ final class Session {
                 events.violated("packet id " + id + " of an unreleased message used for another [MQTT-2.3.1-4]");
             }
         } else {
+            events.topic(topic);
             events.received(id, qos, dup, (flags & Frames.RETAIN) != 0, body);
         }
         if (qos == 1) {

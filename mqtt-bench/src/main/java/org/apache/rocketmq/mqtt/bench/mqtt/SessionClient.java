@@ -30,6 +30,9 @@ public interface SessionClient {
          */
         default void withdrawn(Publish message, String reason) {}
 
+        /** Precedes {@link #received} in the load program's own client. Valid during the call; empty with an alias. */
+        default void topic(ByteBuf topic) {}
+
         /**
          * A PUBLISH has arrived. One of QoS 2 is reported once, as far as its packet id tells.
          *
