@@ -1,10 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs an example program: MqttPublisher, MqttSubscriber, MqttRequest, RocketMqProducer or RocketMqConsumer.
+# Runs an example program.
 
 if [ $# -eq 0 ]; then
-    echo "usage: example.sh MqttPublisher | MqttSubscriber | MqttRequest | RocketMqProducer | RocketMqConsumer [--help | ARGUMENT...]" >&2
+    echo "usage: example.sh MqttPublisher | MqttSubscriber | MqttRequest | MqttReplay | RocketMqProducer | RocketMqConsumer | ForwardReceiver [--help | ARGUMENT...]" >&2
     exit 64
 fi
 program=$1

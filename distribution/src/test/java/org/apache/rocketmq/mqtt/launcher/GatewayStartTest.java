@@ -179,7 +179,7 @@ final class GatewayStartTest {
         StartException refused = refusalOf(settings(Map.of("MQTT_ACL_FILE", rules.toString())));
 
         assertThat(refused.exitStatus()).isEqualTo(2);
-        assertThat(refused).hasMessage(rules + ":2: topic=b (expected: publish, subscribe or both)");
+        assertThat(refused).hasMessage(rules + ":2: topic=b (expected: publish, subscribe, both or replay)");
     }
 
     @Test

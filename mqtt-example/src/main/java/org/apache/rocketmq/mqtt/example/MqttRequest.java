@@ -90,7 +90,7 @@ public final class MqttRequest implements Program {
         }
     }
 
-    private static Mqtt5BlockingClient client(Options options) throws Exception {
+    static Mqtt5BlockingClient client(Options options) throws Exception {
         Credentials who = Credentials.from(options);
         var client = Mqtt5Client.builder()
                 .identifier(who.clientId())

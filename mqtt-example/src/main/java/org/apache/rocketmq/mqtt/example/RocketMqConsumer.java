@@ -31,6 +31,7 @@ public final class RocketMqConsumer implements Program {
                 .with("group", "demo_consumer", "consumer group: its members share the messages")
                 .with("old", "false", "true: also print messages from before the start")
                 .with("answer", "", "text for devices that wait for an answer (see MqttRequest); empty: none")
+                .with("receipts", "false", "true: print receipts in place of the messages of the topic")
                 .with("count", 0, "stop after so many messages; 0: never")
                 .with("timeout", 0, "give up after so many seconds; 0: never");
     }
@@ -38,7 +39,10 @@ public final class RocketMqConsumer implements Program {
     @Override
     public int run(Options options) throws Exception {
         Countdown countdown = new Countdown(options);
-        String topic = options.text("topic");
+        boolean isReceipts = options.oneOf("receipts", "true", "false").equals("true");
+        String topic = isReceipts ? "MQTT_CLIENT_EVENTS" : options.text("topic");
+        // All members of a group must subscribe to the same.
+        String group = options.text("group") + (isReceipts ? "_receipts" : "");
         // A new group of a new topic begins with the first message, in spite of ConsumeFromWhere.
         long since = options.oneOf("old", "true", "false").equals("true") ? 0 : System.currentTimeMillis();
         createTopic(options.text("namesrv"), options.text("cluster"), topic);
@@ -47,10 +51,10 @@ public final class RocketMqConsumer implements Program {
         useNameServer(answers, options.text("namesrv"));
         answers.start();
         CountDownLatch assigned = new CountDownLatch(1);
-        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(options.text("group"));
+        DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
         useNameServer(consumer, options.text("namesrv"));
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
-        consumer.subscribe(topic, DeviceProperty.TAG);
+        consumer.subscribe(topic, isReceipts ? "receipt" : DeviceProperty.TAG);
         consumer.setMessageQueueListener((name, all, mine) -> {
             if (name.equals(topic) && !mine.isEmpty()) {
                 assigned.countDown();
@@ -61,7 +65,8 @@ public final class RocketMqConsumer implements Program {
                 for (MessageExt message : messages) {
                     if (message.getBornTimestamp() >= since) {
                         answer(message, options.text("answer"), answers);
-                        countdown.print(line(message));
+                        countdown.print(
+                                isReceipts ? new String(message.getBody(), StandardCharsets.UTF_8) : line(message));
                     }
                 }
                 return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
@@ -75,7 +80,7 @@ public final class RocketMqConsumer implements Program {
             if (!assigned.await(60, TimeUnit.SECONDS)) {
                 throw new MQClientException("no queue of " + topic + " within 60 s: is the group full?", null);
             }
-            System.out.println("ready topic=" + topic + " group=" + options.text("group"));
+            System.out.println("ready topic=" + topic + " group=" + group);
             return countdown.await();
         } finally {
             consumer.shutdown();

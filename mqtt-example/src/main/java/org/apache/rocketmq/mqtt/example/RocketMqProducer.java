@@ -25,6 +25,7 @@ public final class RocketMqProducer implements Program {
                 .with("client-id", "", "p2p: the receiving client; it needs no subscription")
                 .with("payload", "hello", "text; %d in it becomes the number of the message")
                 .with("request", "false", "true: wait for the answer of a device (see MqttRequest)")
+                .with("receipt", "", "a reference of your own: asks for a receipt (see RocketMqConsumer --receipts)")
                 .with("count", 1, "number of messages")
                 .with("interval", 0, "milliseconds between two messages")
                 .with("timeout", 10, "seconds to wait for an answer");
@@ -85,6 +86,9 @@ public final class RocketMqProducer implements Program {
             case "queue" -> intoQueues(message, options.text("mqtt-topic"));
             case "p2p" -> toClient(message, options.text("client-id"));
             default -> plain(message, options.text("mqtt-topic"));
+        }
+        if (!options.text("receipt").isEmpty()) {
+            message.putUserProperty("mqttReceipt", options.text("receipt"));
         }
         return message;
     }

@@ -37,7 +37,7 @@ final class CheckRulesTest {
     void endsAtRulesThatWouldStopAGateway() throws IOException {
         CheckOutput output = check("\ndeny all\n");
 
-        assertThat(output.text()).contains("acl.conf:2: all (expected: publish, subscribe or both)");
+        assertThat(output.text()).contains("acl.conf:2: all (expected: publish, subscribe, both or replay)");
         assertThat(output.status()).isEqualTo(2);
     }
 }

@@ -48,9 +48,9 @@ final class ForwardTest extends DeviceFixture {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         int status = body.isEmpty() ? 405 : statusOfBody.applyAsInt(body);
         if (status == 200) {
-            accepted.addAll(JsonParser.parseString(body).getAsJsonArray().asList().stream()
-                    .map(JsonElement::getAsJsonObject)
-                    .toList());
+            JsonElement json = JsonParser.parseString(body);
+            (json.isJsonArray() ? json.getAsJsonArray().asList() : List.of(json))
+                    .forEach(event -> accepted.add(event.getAsJsonObject()));
         }
         exchange.sendResponseHeaders(status, -1);
         exchange.close();
@@ -82,6 +82,17 @@ final class ForwardTest extends DeviceFixture {
 
     private static List<String> numbers(int count) {
         return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    @Test
+    void aReceiverThatKnowsNoBatchesGetsSingleEvents() {
+        statusOfBody = body -> body.startsWith("[") ? 400 : 200;
+        save(first, "/events", first + "/#");
+        try (Device device = new Device(gateway)) {
+            device.publishNumbers(number -> first, 0, 30).join();
+        }
+
+        assertThat(dataUpTo("29")).isEqualTo(numbers(30));
     }
 
     @Test

@@ -188,7 +188,9 @@ public final class PublishStore {
     }
 
     private boolean hasFalseFigures(Message message) {
-        return hasStatistics && SystemTopics.hasFigures(message.topic().value());
+        return hasStatistics
+                && SystemTopics.hasFigures(
+                        DelayedTopic.targetOf(message.topic()).value());
     }
 
     private static boolean isRetained(Message message) {

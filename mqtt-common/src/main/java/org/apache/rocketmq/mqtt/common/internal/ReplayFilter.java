@@ -27,6 +27,11 @@ public record ReplayFilter(TopicFilter topics, @Nullable String from, boolean ha
     private static final String PLAIN = "$s/";
     private static final String QUEUE = "$replay%";
 
+    /** Whether a user property of a SUBSCRIBE has the start. EMQX has had two names for it. */
+    public static boolean isStart(String property) {
+        return property.equals(OFFSET) || property.equals("$stream.start-from");
+    }
+
     /** Whether a filter or topic has one of the prefixes. */
     public static boolean isOne(String filter) {
         return filter.startsWith("$s")

@@ -22,7 +22,6 @@ public final class SpecialTopics {
     private static final Map<String, String> MISSING = Map.ofEntries(
             Map.entry("$exclusive", "a shared subscription, $share/NAME/FILTER"),
             Map.entry("$q", "a shared subscription, $share/NAME/FILTER"),
-            Map.entry("$local", "the filter without it"),
             Map.entry("$events", "events of clients below $SYS/brokers/"),
             Map.entry("$file", "ordinary messages"),
             Map.entry("$file-async", "ordinary messages"),

@@ -72,11 +72,13 @@ public final class ReceiptReporter {
         } else if (outgoing.qos() == Qos.AT_MOST_ONCE) {
             report(message, Outcome.SENT);
         } else {
-            Message described = new Message(message.topic(), Payload.EMPTY, message.qos(), false, null)
-                    .with(PublishProperties.NONE.withReceipt(
-                            message.properties().receipt()));
-            await(outgoing.packetId(), Optional.of(described));
+            await(outgoing.packetId(), Optional.of(withoutContent(message)));
         }
+    }
+
+    private static Message withoutContent(Message message) {
+        return new Message(message.topic(), Payload.EMPTY, message.qos(), false, null)
+                .with(PublishProperties.NONE.withReceipt(message.properties().receipt()));
     }
 
     /** @param delivery null if the message has left the window */
@@ -105,7 +107,7 @@ public final class ReceiptReporter {
     /** Any thread. */
     void report(Message message, Outcome outcome) {
         if (isWanted(message)) {
-            loop.receipts.report(receiver.id(), message, outcome);
+            loop.receipts.report(receiver.id(), withoutContent(message), outcome);
         }
     }
 

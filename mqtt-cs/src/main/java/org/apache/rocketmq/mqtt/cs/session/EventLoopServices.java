@@ -2,11 +2,8 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
-import org.apache.rocketmq.mqtt.cs.deliver.ReceiptReporter;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.guard.PublishThrottle;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
@@ -34,7 +31,7 @@ public record EventLoopServices(
                                 node.events().reporting(node.ports().retries()),
                                 node.ports().sessions(),
                                 node.devices().replays(),
-                                receiptsOf(node, executor)),
+                                new ReceiptWrites(node, executor)),
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),
@@ -45,19 +42,6 @@ public record EventLoopServices(
                 node.overload().throttle(executor),
                 IncompletePackets.ofOneLoop(
                         node.settings().eventLoops(), node.settings().maxPacketSize()));
-    }
-
-    /** A receipt outlasts the connection of its client, and a gateway that stops waits for it. */
-    private static ReceiptReporter.Sink receiptsOf(NodeServices node, EventExecutor executor) {
-        return (client, message, outcome) -> {
-            CompletionStage<Void> unused = node.pendingWrites()
-                    .add(
-                            "receipt of " + client,
-                            () -> Retry.untilDone(
-                                    executor,
-                                    Duration.ofSeconds(1),
-                                    failures -> node.devices().receipts().report(client, message, outcome)));
-        };
     }
 
     /** For sessions that belong to no client. */

@@ -103,7 +103,7 @@ final class PendingSubscribe {
 
     static @Nullable String offsetIn(Subscribe packet) {
         return packet.userProperties().stream()
-                .filter(each -> each.name().equals(ReplayFilter.OFFSET))
+                .filter(each -> ReplayFilter.isStart(each.name()))
                 .map(UserProperty::value)
                 .findFirst()
                 .orElse(null);

@@ -68,6 +68,20 @@ final class RuleAuthorizerTest {
     }
 
     @Test
+    void onlyItsOwnRuleAllowsAReplay() throws IOException {
+        Files.writeString(file, "deny replay topic=a/secret\nallow replay topic=a/#\nallow both\n");
+        RuleAuthorizer rules = RuleAuthorizer.open(file, true, meters);
+
+        assertThat(rules.mayReplay(WHO, new TopicFilter("a/b"), Qos.AT_MOST_ONCE))
+                .isTrue();
+        assertThat(rules.mayReplay(WHO, new TopicFilter("a/+"), Qos.AT_MOST_ONCE))
+                .isFalse();
+        assertThat(rules.mayReplay(WHO, new TopicFilter("b"), Qos.AT_MOST_ONCE)).isFalse();
+        assertThat(rules.maySubscribe(WHO, new TopicFilter("a/secret"), Qos.AT_MOST_ONCE))
+                .isTrue();
+    }
+
+    @Test
     void namesTheRuleThatDenies() throws IOException {
         RuleAuthorizer rules = open("# comment\ndeny publish   topic=a/#\nallow both topic=b\n");
         assertThat(rules.ruleAgainst(WHO, "publish", "a/1", Qos.AT_MOST_ONCE))
@@ -82,7 +96,7 @@ final class RuleAuthorizerTest {
         Files.writeString(file, "deny both\nallow everything\nallow publish topic=a/#/b\n");
         assertThatThrownBy(() -> RuleAuthorizer.open(file, false, meters))
                 .isInstanceOf(GatewayException.class)
-                .hasMessage(file + ":2: everything (expected: publish, subscribe or both); " + file
+                .hasMessage(file + ":2: everything (expected: publish, subscribe, both or replay); " + file
                         + ":3: topic=a/#/b: # at index 2 (expected: only as the whole last level) [MQTT-4.7.1-2]")
                 .extracting(fault -> ((GatewayException) fault).category())
                 .isEqualTo(Category.FATAL);

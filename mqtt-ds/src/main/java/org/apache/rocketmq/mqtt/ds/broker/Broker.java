@@ -215,6 +215,11 @@ public final class Broker {
         return capabilities().hasLightQueues() && !index.isStalled();
     }
 
+    /** With RocksDB, the queues get a group of messages one after another, not in the order of the log. */
+    public boolean fillsQueuesInOrder() {
+        return !hasQueuesInRocksDb;
+    }
+
     /** Whether the master needs a file for each light queue. It drops the entries of one that it cannot open. */
     public boolean opensFilesForLightQueues() {
         LightQueueBudget budget = lightQueues.budget;

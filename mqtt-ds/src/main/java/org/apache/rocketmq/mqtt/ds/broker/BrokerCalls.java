@@ -105,6 +105,13 @@ public final class BrokerCalls {
         return pullFrom(queue.broker().forPulls(), queue, PullFilter.ALL, offset, max, holdMillis);
     }
 
+    /** Reads a queue from one server, for readers who compare the answers for several queues. */
+    public CompletionStage<PullResponse> pullAt(
+            ReadSource source, QueueAddress queue, long offset, int max, long holdMillis) {
+        return pullFrom(
+                new Replica(source.serverId(), source.address()), queue, PullFilter.ALL, offset, max, holdMillis);
+    }
+
     /** Reads a queue from the master only, which has all messages. */
     public CompletionStage<PullResponse> pullFromMaster(QueueAddress queue, PullFilter filter, long offset, int max) {
         return pullFrom(queue.broker().master(), queue, filter, offset, max, 0);

@@ -39,6 +39,8 @@ public final class ReceiptDesk implements Receipts {
 
     /** What one client may use of the limit. */
     private static final int CLIENTS_IN_LIMIT = 10;
+    /** Receipts that can wait while RocketMQ does not take them. */
+    private static final long MOST_UNPUBLISHED = 1_000_000;
 
     private final Timetable timetable;
     private final Settings settings;
@@ -73,6 +75,9 @@ public final class ReceiptDesk implements Receipts {
 
     @Override
     public CompletionStage<Message> expect(Message message, String reference, String key) {
+        if (message.retain()) { // it is retained already, so it is too late to refuse it
+            return withoutRefusals().expect(message, reference, key);
+        }
         Message asking = withRequest(message, reference, key);
         return addDeadline(asking, System.currentTimeMillis(), Set.of()).thenApply(added -> asking);
     }
@@ -156,7 +161,7 @@ public final class ReceiptDesk implements Receipts {
                 ReceiptJson.of(message, client, outcome, now, gateway),
                 false);
         return timetable
-                .add(receipt, Quota.NONE)
+                .add(receipt, new Quota(settings.most() + MOST_UNPUBLISHED, Long.MAX_VALUE))
                 .thenAcceptBoth(timetable.cancel(request.messageId()), (added, waited) -> {});
     }
 }

@@ -20,6 +20,7 @@ final class PlainNames {
     private static final Set<String> OF_GATEWAY = Set.of(
             MessageProperties.TOPIC,
             MessageProperties.QOS,
+            MessageProperties.QOS_OF_APSARA,
             MessageProperties.CLIENT_ID,
             MessageProperties.RETAIN,
             MessageProperties.ATTEMPTS,

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -22,6 +23,7 @@ final class BrokerReplay {
     private static final long MOST_BYTES = 2 << 20;
 
     private static final long BYTES_WITHOUT_MEMORY = 64 << 10;
+    private static final Backoff IDLE = new Backoff(20, 500);
 
     final Broker broker;
     private final ReplayContext context;
@@ -55,6 +57,7 @@ final class BrokerReplay {
     private boolean isReading;
     private boolean isClosed;
     private int failures;
+    private int idleSteps;
     private @Nullable String problem;
 
     /** @param onChange called when {@link #peek} may have another result */
@@ -157,7 +160,9 @@ final class BrokerReplay {
         if (tail == null && nearEnd >= 0 && source.reached() >= nearEnd) { // or a new tail would read old messages
             tail = history.join(broker, source.reached(), this);
             seam = Math.max(tail.reached(), source.reached());
-            source.raiseHorizon(seam);
+            if (source.readsMaster()) { // the tail may have had messages that a slave lacks
+                source.raiseHorizon(seam);
+            }
         }
         passTo(Math.min(seam, source.reached()));
         if (source.reached() >= seam) {
@@ -171,18 +176,26 @@ final class BrokerReplay {
 
     private void read(MergedScan source) {
         isReading = true;
-        CompletionStage<Void> unused = context.inTurn(
+        long before = source.reached();
+        CompletionStage<Integer> unused = context.inTurn(
                         broker, () -> isClosed ? CompletableFuture.completedStage(0) : source.step(false))
-                .whenComplete((done, fault) -> {
-                    problem = fault == null ? null : GatewayException.plainText(fault);
-                    if (fault == null) {
-                        failures = 0;
-                        context.thread.execute(this::readDone);
-                    } else {
-                        context.after(ReplayContext.RETRIES.pauseMillis(failures++), this::readDone);
-                        context.thread.execute(onChange); // other brokers need not wait for this one
-                    }
-                });
+                .whenCompleteAsync(
+                        (examined, fault) -> {
+                            problem = fault == null ? null : GatewayException.plainText(fault);
+                            if (fault == null) {
+                                failures = 0;
+                                idleSteps = examined > 0 || source.reached() > before ? 0 : idleSteps + 1;
+                                if (idleSteps > 1) { // the first one only learns the horizon
+                                    context.after(IDLE.pauseMillis(idleSteps - 2), this::readDone);
+                                } else {
+                                    readDone();
+                                }
+                            } else {
+                                context.after(ReplayContext.RETRIES.pauseMillis(failures++), this::readDone);
+                                onChange.run(); // other brokers need not wait for this one
+                            }
+                        },
+                        context.thread);
     }
 
     private void readDone() {

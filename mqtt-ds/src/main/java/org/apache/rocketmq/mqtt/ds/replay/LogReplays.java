@@ -88,6 +88,12 @@ public final class LogReplays implements Replays, AutoCloseable {
                 throw new GatewayException(
                         Category.REFUSED, parent + " is a compaction topic (expected: one that keeps its messages)");
             }
+            if (queues.stream()
+                    .flatMap(found -> found.readable().stream())
+                    .anyMatch(queue -> queue.broker().capabilities().hasTieredStorage())) {
+                throw new GatewayException(
+                        Category.REFUSED, parent + " is on a broker with tiered storage (expected: one without)");
+            }
             return from.equals(ReplayPosition.LATEST) ? withLogEnds(wanted) : CompletableFuture.completedStage(wanted);
         });
     }

@@ -14,7 +14,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.topic.FilterIndex;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -146,9 +145,7 @@ final class LogTail {
                 .filter(queue -> history.isListed(queue.queue) && held.add(queue))
                 .toList();
         for (QueueScan queue : unheld) {
-            CompletionStage<PullResponse> unused = context.cluster
-                    .calls()
-                    .pull(queue.queue, PullFilter.ALL, queue.offset(), 1, HOLD_MILLIS)
+            CompletionStage<PullResponse> unused = queue.awaitNext(HOLD_MILLIS)
                     .whenCompleteAsync((pulled, fault) -> answered(queue, pulled), context.thread);
         }
         if (!unheld.isEmpty()) {

@@ -11,27 +11,37 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the consume queues that a parent topic has at one broker, in the order of the commit log. So one log position
  * says how far a reader is. A message waits until no queue can have an earlier one: a broker fills its queues in the order
- * of the log, so a queue that is empty after a message was seen has nothing before it. One step at a time.
+ * of the log, so a queue that is empty after a message was seen has nothing before it. That holds
+ * only for one server, since a slave can be behind. One step at a time.
  */
 final class MergedScan {
     /** Messages in a queue that one step reads. */
     private static final int NEAR = 256;
+    /** Far longer than a broker takes to add one group of messages to its queues. */
+    private static final long SETTLE_NANOS = 100_000_000;
 
     private final ReplayContext context;
     private final TopicHistory history;
     private final Broker broker;
     private final ReplayPosition from;
     private final Predicate<TopicName> isWanted;
-    private final long generation;
+    private final ReadSource source;
     private final List<QueueScan> queues = new ArrayList<>();
 
-    /** All messages before this log position are in their queues. */
+    /** The log position behind the latest message that was seen in a queue. */
     private long horizon;
+    /** All messages before this log position are in their queues. */
+    private long settled;
+    /** Becomes {@link #settled} when it is old enough. */
+    private long settling;
+
+    private long settlingSinceNanos;
 
     /** @param from the scan also returns a few messages before it */
     MergedScan(
@@ -45,23 +55,27 @@ final class MergedScan {
         this.broker = broker;
         this.from = from;
         this.isWanted = isWanted;
-        this.generation = broker.logGeneration();
+        this.source = broker.readSource();
         addNewQueues();
     }
 
     private void addNewQueues() {
         List<QueueAddress> all = history.queuesAt(broker);
         all.subList(queues.size(), all.size())
-                .forEach(queue -> queues.add(new QueueScan(context, queue, from, isWanted)));
+                .forEach(queue -> queues.add(new QueueScan(context, source, queue, from, isWanted)));
     }
 
     List<QueueScan> queues() {
         return queues;
     }
 
-    /** Whether the broker has lost messages, so that the offsets are not valid any more. */
+    /** Whether the broker has lost messages, or another of its servers answers. */
     boolean isOutdated() {
-        return broker.logGeneration() != generation;
+        return !source.equals(broker.readSource());
+    }
+
+    boolean readsMaster() {
+        return source.serverId() == 0;
     }
 
     long horizon() {
@@ -71,6 +85,20 @@ final class MergedScan {
     /** Another reader has seen a message before this log position. */
     void raiseHorizon(long position) {
         horizon = Math.max(horizon, position);
+        settle();
+    }
+
+    private void settle() {
+        long now = System.nanoTime();
+        if (broker.fillsQueuesInOrder()) {
+            settled = horizon;
+        } else if (now - settlingSinceNanos >= SETTLE_NANOS) {
+            settled = Math.max(settled, settling);
+        }
+        if (settling <= settled) {
+            settling = horizon;
+            settlingSinceNanos = now;
+        }
     }
 
     private long completeTo() {
@@ -127,7 +155,8 @@ final class MergedScan {
     CompletionStage<Integer> step(boolean looksForNews) {
         addNewQueues();
         long needed = completeTo();
-        long known = horizon;
+        settle();
+        long known = settled;
         List<CompletableFuture<Integer>> reads = queues.stream()
                 .filter(queue -> queue.peek() == null)
                 .filter(queue -> looksForNews || queue.backlog() > 0 || queue.completeTo == needed)

@@ -12,10 +12,10 @@ import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
-import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one consume queue forwards, for a {@link MergedScan}. One read at a time. */
@@ -34,6 +34,7 @@ final class QueueScan {
     final QueueAddress queue;
     private final ReplayContext context;
     private final BrokerCalls calls;
+    private final ReadSource source;
     private final ReplayPosition from;
     private final Predicate<TopicName> isWanted;
     private final ArrayDeque<LogEntry> entries = new ArrayDeque<>();
@@ -56,9 +57,15 @@ final class QueueScan {
 
     long bytes;
 
-    QueueScan(ReplayContext context, QueueAddress queue, ReplayPosition from, Predicate<TopicName> isWanted) {
+    QueueScan(
+            ReplayContext context,
+            ReadSource source,
+            QueueAddress queue,
+            ReplayPosition from,
+            Predicate<TopicName> isWanted) {
         this.context = context;
         this.calls = context.cluster.calls();
+        this.source = source;
         this.queue = queue;
         this.from = from;
         this.isWanted = isWanted;
@@ -73,10 +80,6 @@ final class QueueScan {
         LogEntry first = entries.remove();
         bytes -= first.stored().weight();
         return first;
-    }
-
-    long offset() {
-        return offset;
     }
 
     /** Messages that the last read has left in the queue; {@link Long#MAX_VALUE} before the first. */
@@ -142,7 +145,12 @@ final class QueueScan {
             return CompletableFuture.completedStage(null);
         }
         probedEnd = end;
-        return calls.pull(queue, PullFilter.ALL, end - 1, 1, 0).thenAcceptAsync(this::saw, context.thread);
+        return calls.pullAt(source, queue, end - 1, 1, 0).thenAcceptAsync(this::saw, context.thread);
+    }
+
+    /** Completes when the queue has another message, or after the time. */
+    CompletionStage<PullResponse> awaitNext(long millis) {
+        return calls.pullAt(source, queue, offset, 1, millis);
     }
 
     void saw(PullResponse pulled) {
@@ -158,8 +166,8 @@ final class QueueScan {
         int stride = perPull;
         int count = (int) Math.max(1, Math.min(pulls, (backlog() + stride - 1) / stride));
         List<CompletableFuture<PullResponse>> answers = IntStream.range(0, count)
-                .mapToObj(i -> calls.pull(
-                                queue, PullFilter.ALL, first + (long) i * stride, i + 1 < count ? stride : PER_PULL, 0)
+                .mapToObj(i -> calls.pullAt(
+                                source, queue, first + (long) i * stride, i + 1 < count ? stride : PER_PULL, 0)
                         .toCompletableFuture())
                 .toList();
         return Stages.all(answers)
@@ -191,7 +199,8 @@ final class QueueScan {
             readTo = Math.max(readTo, LogEntry.behind(messages.get(messages.size() - 1), queue.broker()));
             seenTo = Math.max(seenTo, readTo);
         }
-        offset = pulled.outcome() == PullResponse.Outcome.NOTHING_NEW ? offset : pulled.next();
+        // A slave does not correct an offset whose message is deleted.
+        offset = Math.max(pulled.next(), pulled.outcome() == PullResponse.Outcome.NOTHING_NEW ? offset : pulled.min());
         end = Math.max(offset, pulled.max());
         completeTo = Math.max(Math.max(completeTo, readTo), backlog() == 0 ? horizon : 0);
         if (!messages.isEmpty() && backlog() > 0) { // a broker returns fewer if they are large, or on disk

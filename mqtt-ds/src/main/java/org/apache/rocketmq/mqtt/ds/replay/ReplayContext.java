@@ -67,11 +67,14 @@ final class ReplayContext {
      *
      * @param step completes on the replay thread, with the number of messages that it has examined
      */
-    CompletionStage<Void> inTurn(Broker broker, Supplier<CompletionStage<Integer>> step) {
+    CompletionStage<Integer> inTurn(Broker broker, Supplier<CompletionStage<Integer>> step) {
         return turns.computeIfAbsent(broker, first -> new RequestQueue(READERS_OF_BROKER))
                 .run(() -> pause().thenCompose(over -> {
                     long begin = System.nanoTime();
-                    return step.get().thenAccept(messages -> charge(begin, messages));
+                    return step.get().thenApply(messages -> {
+                        charge(begin, messages);
+                        return messages;
+                    });
                 }));
     }
 

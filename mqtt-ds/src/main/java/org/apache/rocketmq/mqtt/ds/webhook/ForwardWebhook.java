@@ -12,12 +12,15 @@ import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the messages of a forward, one request at a time. A batch that the receiver calls invalid is halved until the
- * messages are found that it refuses. Any thread.
+ * messages are found that it refuses. A receiver that knows no batches gets single events. Any thread.
  */
 public final class ForwardWebhook implements ForwardTarget {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardWebhook.class);
     private static final int TOO_LARGE = 413;
 
     /** Longer pauses would only let the backlog grow: there is one request, not one for each message. */
@@ -32,14 +35,20 @@ public final class ForwardWebhook implements ForwardTarget {
     // owned by the one request
     private int perRequest;
     private int requests;
+    private boolean usesBatches;
+    private boolean hasAcceptedBatch;
 
     public ForwardWebhook(Forward forward, Scheduler scheduler, Meters meters) {
         this.forward = forward;
         this.perRequest = forward.batchSize();
+        this.usesBatches = forward.batchSize() > 1;
         this.webhook = new Webhook(
                 new WebhookSettings(forward.url(), forward.secret(), false, forward.token()),
                 new Webhook.Purpose(
-                        forward.toString(), "mqtt_forward_requests", "until the forward is saved again", LONGEST_PAUSE),
+                        forward.toString(),
+                        (all, result) -> all.counter("mqtt_forward_requests", "result", result),
+                        "until the forward is saved again",
+                        LONGEST_PAUSE),
                 scheduler,
                 System::nanoTime,
                 meters);
@@ -55,19 +64,42 @@ public final class ForwardWebhook implements ForwardTarget {
         if (items.size() > perRequest) {
             return sendInParts(items, perRequest, isWanted, refused);
         }
-        return webhook.send(() -> MessageEvents.of(forward.name(), items, forward.batchSize() > 1), isWanted)
-                .thenCompose(status -> {
-                    if (Webhook.isAccepted(status)) {
-                        grow();
-                    } else if (items.size() == 1) {
-                        refused.add(new Refused(items.get(0), "the receiver answered with status " + status));
-                    } else {
-                        int half = (items.size() + 1) / 2;
-                        perRequest = status == TOO_LARGE ? half : perRequest;
-                        return sendInParts(items, half, isWanted, refused);
-                    }
-                    return CompletableFuture.completedStage(null);
-                });
+        return post(items, usesBatches, isWanted).thenCompose(status -> {
+            if (Webhook.isAccepted(status)) {
+                hasAcceptedBatch = usesBatches;
+                grow();
+            } else if (items.size() == 1 && usesBatches && !hasAcceptedBatch) {
+                return trySingleEvent(items, isWanted, refused);
+            } else if (items.size() == 1) {
+                refused.add(refusal(items.get(0), status));
+            } else {
+                int half = (items.size() + 1) / 2;
+                perRequest = status == TOO_LARGE ? half : perRequest;
+                return sendInParts(items, half, isWanted, refused);
+            }
+            return CompletableFuture.completedStage(null);
+        });
+    }
+
+    private CompletionStage<Integer> post(List<Item> items, boolean isBatch, BooleanSupplier isWanted) {
+        return webhook.send(() -> MessageEvents.of(forward.name(), items, isBatch), isWanted);
+    }
+
+    private static Refused refusal(Item item, int status) {
+        return new Refused(item, "the receiver answered with status " + status);
+    }
+
+    /** Many receivers of CloudEvents cannot read a batch. That must not turn all messages into dead letters. */
+    private CompletionStage<Void> trySingleEvent(List<Item> one, BooleanSupplier isWanted, List<Refused> refused) {
+        return post(one, false, isWanted).thenAccept(status -> {
+            if (Webhook.isAccepted(status)) {
+                usesBatches = false;
+                perRequest = 1;
+                LOG.warn("{} refuses batches, and gets one event in each request (expected: batchSize 1)", forward);
+            } else {
+                refused.add(refusal(one.get(0), status));
+            }
+        });
     }
 
     private CompletionStage<Void> sendInParts(
@@ -77,7 +109,7 @@ public final class ForwardWebhook implements ForwardTarget {
     }
 
     private void grow() {
-        if (++requests % REQUESTS_BEFORE_GROWTH == 0) {
+        if (usesBatches && ++requests % REQUESTS_BEFORE_GROWTH == 0) {
             perRequest = Math.min(forward.batchSize(), 2 * perRequest);
         }
     }

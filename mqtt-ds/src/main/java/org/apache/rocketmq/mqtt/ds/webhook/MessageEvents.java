@@ -35,6 +35,8 @@ final class MessageEvents {
 
     /** Deeper JSON is sent as text, since it would make many receivers refuse the whole batch. */
     private static final int MAX_DEPTH = 50;
+    /** JSON allows them in a string, but an attribute of CloudEvents does not. */
+    private static final Pattern CONTROL = Pattern.compile("[\\x7F-\\x9F]");
 
     private MessageEvents() {}
 
@@ -104,7 +106,10 @@ final class MessageEvents {
                 pair.add(each.value());
                 pairs.add(pair);
             }
-            out.name("mqttuserproperties").value(pairs.toString());
+            out.name("mqttuserproperties")
+                    .value(CONTROL.matcher(pairs.toString())
+                            .replaceAll(found -> "\\\\u00"
+                                    + Integer.toHexString(found.group().charAt(0))));
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -35,8 +36,11 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Purpose EVENTS =
-            new Purpose("webhookUrl", "mqtt_webhook_requests", "until it is restarted", Duration.ofMinutes(5));
+    private static final Purpose EVENTS = new Purpose(
+            "webhookUrl",
+            (meters, result) -> meters.counter("mqtt_webhook_requests", "result", result),
+            "until it is restarted",
+            Duration.ofMinutes(5));
     /** During a pause, how often to check whether another gateway sends the events. */
     private static final Duration CHECK = Duration.ofSeconds(1);
 
@@ -69,10 +73,14 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
 
     /**
      * @param name for the log
-     * @param metric counts the requests
+     * @param requests counts the requests with a result
      * @param endOfGone how long a receiver that has ended gets nothing
      */
-    record Purpose(String name, String metric, String endOfGone, Duration longestPause) {}
+    record Purpose(
+            String name,
+            BiFunction<Meters, String, Meters.Counter> requests,
+            String endOfGone,
+            Duration longestPause) {}
 
     public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters) {
         this(settings, scheduler, System::nanoTime, meters);
@@ -91,9 +99,9 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.busyUntil = new AtomicLong(nanoClock.getAsLong());
-        this.sent = meters.counter(purpose.metric, "result", "accepted");
-        this.failed = meters.counter(purpose.metric, "result", "failed");
-        this.refused = meters.counter(purpose.metric, "result", "refused");
+        this.sent = purpose.requests.apply(meters, "accepted");
+        this.failed = purpose.requests.apply(meters, "failed");
+        this.refused = purpose.requests.apply(meters, "refused");
     }
 
     /** Why the last request failed; null if it did not. */

@@ -104,6 +104,18 @@ final class WebhookTest {
     }
 
     @Test
+    void sendsReceipts() {
+        String receipt = """
+                {"id":"t.1-a","type":"receipt","result":"expired","message":"t.1","topic":"t/x","time":"2026-12-23T23:31:22Z","gateway":"one"}""";
+        assertThat(send(receipt)).succeedsWithin(Duration.ofSeconds(30));
+
+        JsonObject event =
+                JsonParser.parseString(receiver.received().get(0).body()).getAsJsonObject();
+        assertThat(event.get("type").getAsString()).isEqualTo("org.apache.rocketmq.mqtt.receipt.v1");
+        assertThat(event.get("data")).isEqualTo(JsonParser.parseString(receipt));
+    }
+
+    @Test
     void givesEventsOfTwoClustersDifferentIdsInTheHeader() {
         for (String event : List.of(EVENT, EVENT, EVENT.replace("22.123Z", "22.124Z"))) {
             assertThat(send(event)).succeedsWithin(Duration.ofSeconds(30));

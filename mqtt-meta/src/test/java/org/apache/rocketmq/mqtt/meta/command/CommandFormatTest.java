@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -73,6 +74,22 @@ final class CommandFormatTest {
         assertBytes(
                 new Command.Subscribe(claim, List.of(new SessionChange.Released(8)), List.of(new TopicFilter("f"))),
                 "1501" + "01630000000000000009" + "010508" + "010166");
+    }
+
+    @Test
+    void readsAndWritesTheCommandsOfTimetables() {
+        Message message = new Message(new TopicName("t"), Payload.ofUtf8("p"), Qos.AT_LEAST_ONCE, false, null);
+
+        assertBytes(
+                new Command.AddTimed(
+                        "d", new Timetable.Entry("i", "k", "o", 5, message, true), new Timetable.Quota(2, 1)),
+                "1601" + "0164" + "0169016b016f" + "0000000000000005" + "01740170" + "010000" + "00".repeat(13) + "01"
+                        + "0000000000000002" + "0000000000000001");
+        assertBytes(new Command.CancelTimed("d", "i"), "1701" + "0164" + "0169");
+        assertBytes(
+                new Command.BeginTimed("n", 1, "d", List.of("i")),
+                "1801" + "016e" + "0000000000000001" + "0164" + "010169");
+        assertBytes(new Command.FinishTimed("d", "i"), "1901" + "0164" + "0169");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -51,7 +52,7 @@ final class MetaCodecTest {
         List<Command> commands = new ArrayList<>();
         Set<Class<?>> kinds = new HashSet<>();
         Set<Class<?>> changes = new HashSet<>();
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 500; i++) {
             Command command = samples.command();
             commands.add(command);
             kinds.add(command.getClass());
@@ -117,6 +118,9 @@ final class MetaCodecTest {
                 new Query.DueWills("n", Long.MIN_VALUE, 3, 65_536, false),
                 new Query.DueWills("n", Long.MIN_VALUE, 3, 65_536, true),
                 new Query.Status(),
+                new Query.FindTimed("t", "é"),
+                new Query.ListTimed("t", Timetable.Selection.BEGUN, null, 1),
+                new Query.ListTimed("t", new Timetable.Selection(false, 9, "c", "a/"), "00ff", 500),
                 new Query.Cluster(),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
@@ -150,6 +154,7 @@ final class MetaCodecTest {
                 new Answer.WillPage(List.of(will), true, List.of()),
                 new Answer.WillPage(List.of(will), false, List.of(3L)),
                 new Answer.StatusCounts(1, 2, 3, 4, 5, 6, -1),
+                new Answer.TimedPage(new Timetable.Page(List.of(samples.timedEntry("a")), "00ff", 1L << 40)),
                 new Answer.ClusterView(
                         List.of(new Answer.Member("h:1", "leader", 0), new Answer.Member("h:2", "follower", 5)),
                         List.of(new Answer.Living(node, 17)),
@@ -263,7 +268,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..21)");
+                .hasMessage("command tag: 99 (expected: 1..25)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -271,9 +276,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..8)");
+                .hasMessage("query tag: 77 (expected: 1..10)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..8)");
+                .hasMessage("answer tag: 0 (expected: 1..9)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 11}))
                 .hasMessage("result tag: 11 (expected: 1..10)");
     }

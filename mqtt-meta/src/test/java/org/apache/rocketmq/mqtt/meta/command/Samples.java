@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -48,7 +49,7 @@ public final class Samples {
     }
 
     public Command command() {
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(isMqtt5 ? 23 : 20)) {
             case 0, 1, 2 ->
                 !isMqtt5 || random.nextInt(3) == 0
                         ? claim(random.nextBoolean() ? plainWill() : null, null)
@@ -83,11 +84,28 @@ public final class Samples {
             case 16 -> new Command.TakeDuty(node(), random.nextInt(3), "duty-" + random.nextInt(3));
             case 17 -> new Command.ReleaseDuty(node(), random.nextInt(3), "duty-" + random.nextInt(3));
             case 18 -> new Command.SaveBookmarksIf(bookmarks(), bookmarks());
+            case 20, 21, 22 -> timed();
             default ->
                 random.nextBoolean()
                         ? new Command.ExpireNodes(random.nextInt(100_000))
                         : new Command.ExpireSessions(random.nextInt(100_000), 1 + random.nextInt(3));
         };
+    }
+
+    private Command timed() {
+        String name = "duty-" + random.nextInt(3);
+        String id = "id-" + random.nextInt(20);
+        return switch (random.nextInt(5)) {
+            case 0 -> new Command.CancelTimed(name, id);
+            case 1 -> new Command.BeginTimed(node(), random.nextInt(3), name, List.of(id));
+            case 2 -> new Command.FinishTimed(name, id);
+            default -> new Command.AddTimed(name, timedEntry(id), new Timetable.Quota(9, 3));
+        };
+    }
+
+    Timetable.Entry timedEntry(String id) {
+        return new Timetable.Entry(
+                id, "key", client().value(), random.nextInt(100_000), message(), random.nextBoolean());
     }
 
     private Command claim(@Nullable Will will, @Nullable Long expirySeconds) {
