@@ -137,6 +137,7 @@
     <allow pkg="org.apache.rocketmq.remoting.exception"/>
     <allow pkg="org.eclipse.paho"/>
     <allow pkg="com.hivemq.client"/>
+    <allow pkg="com.sun.net.httpserver"/>
   </subpackage>
 
   <!-- Measures the others, so it may see them all. -->

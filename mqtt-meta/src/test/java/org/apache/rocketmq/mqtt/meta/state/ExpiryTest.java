@@ -193,11 +193,11 @@ final class ExpiryTest extends StateTestBase {
             writer.done("last", new Command.FinishTimed("duty-" + i % 3, "id-" + i / 3));
         }
         passTo(writer.now + 2 * RetainedRows.MEMORY_MILLIS + TimetableRows.MEMORY_MILLIS);
-        writer.apply("leader", new Command.ExpireSessions(NEVER, 1_000));
+        writer.apply("leader", new Command.ExpireNodes(0));
 
         assertThat(counts()).isEqualTo(new Answer.StatusCounts(0, 0, 0, 0, 1, 0, state.appliedIndex()));
         assertThat(TableDump.of(state, temp.resolve("last")).keySet())
-                .filteredOn(row -> !row.matches("removed 05\\w+647574792d3.00")) // the totals of a timetable
+                .filteredOn(row -> !row.matches("removed 05647574792d3.(00|ff)+")) // the totals of a timetable
                 .noneMatch(row -> row.matches("(claims|sessions|idle|retained|removed|routes|due|due-of) .*"));
         assertThat(state.nextDueMillis()).isEqualTo(NEVER);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -222,10 +223,11 @@ final class TimetableTest extends StateTestBase {
     }
 
     private void end(String id, @Nullable Category fault) {
+        CompletableFuture<Void> result = Objects.requireNonNull(work.get(id));
         if (fault == null) {
-            work.get(id).complete(null);
+            result.complete(null);
         } else {
-            work.get(id).completeExceptionally(new GatewayException(fault, "test"));
+            result.completeExceptionally(new GatewayException(fault, "test"));
         }
     }
 
