@@ -122,7 +122,7 @@ public record ApiPorts(
         public static Devices missing() {
             return new Devices(
                     DevicePorts.NONE,
-                    MissingPorts.of(Timetable.class),
+                    MissingPorts.emptyTimetable(),
                     MissingPorts.of(Timetable.class),
                     id -> CompletableFuture.completedStage(List.of()),
                     new StoredForwards(MissingPorts.of(Bookmarks.class)),

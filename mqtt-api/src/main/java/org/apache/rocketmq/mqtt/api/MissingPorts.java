@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 
@@ -9,6 +13,17 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 final class MissingPorts {
 
     private MissingPorts() {}
+
+    /** Finds no message, so that an unknown message stays a 404. Everything else fails. */
+    static Timetable emptyTimetable() {
+        InvocationHandler others = Proxy.getInvocationHandler(of(Timetable.class));
+        return (Timetable) Proxy.newProxyInstance(
+                Timetable.class.getClassLoader(),
+                new Class<?>[] {Timetable.class},
+                (proxy, method, arguments) -> method.getName().equals("find")
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : others.invoke(proxy, method, arguments));
+    }
 
     static <T> T of(Class<T> port) {
         return port.cast(Proxy.newProxyInstance(

@@ -136,7 +136,12 @@ final class Resources {
                 new Waits(messages.routes(), ports.queues()),
                 ports.devices().publishedReceipts());
         TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained(), calls);
-        MessageResource stored = new MessageResource(messages.archive(), messages.routes(), operations, groups);
+        MessageResource stored = new MessageResource(
+                messages.archive(),
+                messages.routes(),
+                operations,
+                groups,
+                ports.devices().delayed());
         routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic()).routes());
         routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());

@@ -120,7 +120,8 @@ final class HttpTest {
     @Test
     void refusesUnknownParametersBeforeItDoesAnything() throws Exception {
         assertThat(detail("POST", "/publish?topic=a&retian=true"))
-                .isEqualTo("parameter: retian (expected: topic, qos, retain, reason, responseTopic, correlationData)");
+                .isEqualTo("parameter: retian (expected: topic, qos, retain, reason, responseTopic, correlationData,"
+                        + " delaySeconds, receipt, wait, timeoutSeconds)");
         assertThat(gateway.messages.appended()).isEmpty();
         assertThat(detail("GET", "/overview?x")).isEqualTo("parameter: x (expected: none)");
     }

@@ -83,6 +83,7 @@ final class TestGateway implements AutoCloseable {
     final InMemoryMessageStore messages = new InMemoryMessageStore(routes);
     final FakeQueues storedQueues = new FakeQueues();
     final InMemoryMetadata retained = new InMemoryMetadata(routes);
+    final FakeDevices devices = new FakeDevices(messages, new InMemoryMetadata(routes));
     final FakeSearch search = new FakeSearch();
     final FakeAccess access = new FakeAccess();
     final FakeSystem system;
@@ -156,7 +157,7 @@ final class TestGateway implements AutoCloseable {
                 history,
                 traces,
                 new ApiPorts.Insight(() -> system, refusals, topics, system, access, charts),
-                ApiPorts.Devices.missing());
+                devices.ports());
     }
 
     /** Reports connections of a client that all ended for the same reason. */

@@ -36,6 +36,11 @@ record ApiClient(String server, String token, @Nullable Path certificate) {
 
     /** @throws IOException if the gateway cannot be reached, or does not answer in JSON */
     Answer send(String method, String path, @Nullable String body) throws IOException {
+        return send(method, path, body, 0);
+    }
+
+    /** @param waitSeconds how long the gateway may hold its answer back on purpose */
+    Answer send(String method, String path, @Nullable String body, int waitSeconds) throws IOException {
         HttpURLConnection connection = (HttpURLConnection)
                 URI.create(server + "/api/v1" + path).toURL().openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection encrypted && certificate != null) {
@@ -44,7 +49,7 @@ record ApiClient(String server, String token, @Nullable Path certificate) {
         connection.setRequestMethod(method);
         connection.setRequestProperty("Authorization", "Bearer " + token);
         connection.setConnectTimeout(PATIENCE_MILLIS);
-        connection.setReadTimeout(PATIENCE_MILLIS);
+        connection.setReadTimeout(PATIENCE_MILLIS + waitSeconds * 1_000);
         if (body != null) {
             connection.setRequestProperty("Content-Type", "application/json");
             connection.setDoOutput(true);

@@ -65,6 +65,11 @@ final class Attention {
                 count("/groups?limit=200", Attention::isAbandoned),
                 "shared groups with messages and no member",
                 "mqttctl groups list");
+        addRow(
+                rows,
+                count("/forwards", each -> each.has("problem") || !each.has("gateway")),
+                "forwards that fail or do not run",
+                "mqttctl forwards list");
         if (!rows.isEmpty()) {
             printer.section("clients that need attention", rows, COLUMNS);
         }

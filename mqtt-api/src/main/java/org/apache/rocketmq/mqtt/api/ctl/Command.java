@@ -49,7 +49,13 @@ record Command(
     /** The parameter that is the property {@code password} of the body. */
     static final String PASSWORD = "PASSWORD";
 
-    /** The same, if the request is also valid without a body. Always the last parameter. */
+    /** The name of a forward, which stands for the id of its session in the path. */
+    static final String FORWARD = "FORWARD";
+
+    /** One or more topic filters. Always the last parameter. */
+    static final String FILTERS = "FILTER...";
+
+    /** Like {@link #BODY}, if the request is also valid without a body. Always the last parameter. */
     static final String OPTIONAL_BODY = "[BODY]";
 
     private static final Set<String> FLAGS = Set.of("no-will", "retain", "scram", "yes");
@@ -102,6 +108,7 @@ record Command(
 
     boolean takes(int arguments) {
         return arguments == parameters.size()
+                || (arguments > parameters.size() && parameters.contains(FILTERS))
                 || (arguments == parameters.size() - 1 && parameters.contains(OPTIONAL_BODY));
     }
 

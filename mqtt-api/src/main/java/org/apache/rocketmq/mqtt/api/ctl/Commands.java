@@ -2,10 +2,11 @@
 package org.apache.rocketmq.mqtt.api.ctl;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.ctl.Command.Addition;
 import org.jspecify.annotations.Nullable;
 
-/** All commands. */
+/** All commands, with those of {@link DeviceCommands}. */
 final class Commands {
 
     private static final List<String> CLIENT_COLUMNS = List.of(
@@ -21,7 +22,7 @@ final class Commands {
     private static final List<String> MESSAGE_COLUMNS =
             List.of("storedAt", "message.topic", "message.publisher", "message.qos", "id", "message.payload");
 
-    static final List<Command> ALL = List.of(
+    private static final List<Command> BASIC = List.of(
             Command.show("status", List.of(), "/overview", List.of(), "whether all is well, with totals")
                     .with(Addition.ATTENTION),
             Command.show(
@@ -198,8 +199,16 @@ final class Commands {
                             "publish",
                             List.of("TOPIC", "BODY"),
                             "/publish?topic={topic}",
-                            List.of("qos", "retain", "responseTopic", "correlationData"),
-                            "publishes a message, and prints its id when it is stored")
+                            List.of(
+                                    "qos",
+                                    "retain",
+                                    "responseTopic",
+                                    "correlationData",
+                                    "delaySeconds",
+                                    "receipt",
+                                    "wait",
+                                    "timeoutSeconds"),
+                            "publishes a message, and prints its id when it is stored; --receipt true asks for receipts; --wait receipt or answer fails unless the device confirms or answers")
                     .with("POST"),
             Command.show("messages show", List.of("ID"), "/messages/{id}", List.of(), "a stored message"),
             Command.show(
@@ -396,6 +405,9 @@ final class Commands {
                     List.of("kind", "who", "text", "limit"),
                     List.of("at", "gateway", "who", "address", "action", "result", "reason", "count"),
                     "changes (--kind change), publishes (publish), and sign-ins and refused requests (access)"));
+
+    static final List<Command> ALL =
+            Stream.concat(BASIC.stream(), DeviceCommands.ALL.stream()).toList();
 
     private Commands() {}
 

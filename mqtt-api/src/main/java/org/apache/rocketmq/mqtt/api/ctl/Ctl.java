@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.ctl.ApiClient.Answer;
-import org.apache.rocketmq.mqtt.common.file.FileText;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one command. Data goes to the standard output, everything else to the standard error. */
@@ -91,25 +90,38 @@ public final class Ctl {
     private int run(Arguments arguments) throws IOException {
         Command command = arguments.command();
         String path = command.path();
-        for (int i = 0; i < arguments.values().size(); i++) {
+        if (command.parameters().contains(Command.FORWARD)) {
+            Answer forward = api.send(
+                    "GET", "/forwards/" + ApiClient.encode(arguments.values().get(0)), null);
+            if (isFailure(forward)) {
+                return exitCode(forward);
+            }
+            path = path.replace(
+                    "{id}", ApiClient.encode(forward.body().get("session").getAsString()));
+        }
+        for (int i = 0;
+                i < Math.min(arguments.values().size(), command.parameters().size());
+                i++) {
             String name = command.parameters().get(i).toLowerCase(Locale.ROOT);
             path = path.replace(
                     "{" + name + "}", ApiClient.encode(arguments.values().get(i)));
         }
-        if (command.isList()) {
-            return list(arguments, path);
-        }
-        int password = command.parameters().indexOf(Command.PASSWORD);
-        if (password >= 0) {
-            arguments.options().put("password", password(arguments.values().get(password)));
-        }
+        return command.isList() ? list(arguments, path) : show(arguments, path);
+    }
+
+    private int show(Arguments arguments, String path) throws IOException {
+        Command command = arguments.command();
         String reason = command.hasJsonBody() ? arguments.options().remove("reason") : null;
-        String json = command.hasJsonBody() ? json(arguments.options()) : null;
+        String json = command.hasJsonBody() ? JsonBody.of(arguments) : null;
         String target = path
                 + query(
                         path,
                         json == null ? arguments.options() : reason == null ? Map.of() : Map.of("reason", reason));
-        Answer answer = api.send(command.method(), target, json == null ? body(arguments) : json);
+        Answer answer = api.send(
+                command.method(),
+                target,
+                json == null ? body(arguments) : json,
+                PublishWait.seconds(arguments.options()));
         boolean isTable = arguments.output().equals("table");
         if (isFailure(answer)) {
             int code = exitCode(answer);
@@ -125,6 +137,9 @@ public final class Ctl {
         if (isTable) {
             Printer printer = new Printer(out);
             printer.object(shown);
+            if (shown.size() == 1 && shown.get("items") instanceof JsonArray items && items.isEmpty()) {
+                messages.println("mqttctl: none found");
+            }
             switch (command.addition()) {
                 case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE -> {}
                 case ATTENTION -> new Attention(api).print(printer);
@@ -132,6 +147,11 @@ public final class Ctl {
             }
         } else {
             out.println(answer.body());
+        }
+        String failure = PublishWait.failure(arguments.options(), shown);
+        if (failure != null) {
+            messages.println("mqttctl: " + Printer.printable(failure));
+            return FAILED;
         }
         // Unlike other changes, that of a user never reaches a gateway that missed it.
         return path.startsWith("/users/") && shown.get("unreached") instanceof JsonArray missed && !missed.isEmpty()
@@ -206,14 +226,6 @@ public final class Ctl {
         return body.equals("-") ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8) : body;
     }
 
-    /** Other users of the host can see the arguments of a process, so {@code -} stands for a line of the input. */
-    private static String password(String argument) throws IOException {
-        if (!argument.equals("-")) {
-            return argument;
-        }
-        return FileText.of(System.in.readAllBytes()).lines().findFirst().orElse("");
-    }
-
     private static String query(String path, Map<String, String> options) {
         StringBuilder query = new StringBuilder();
         options.forEach((name, value) -> {
@@ -224,12 +236,6 @@ public final class Ctl {
                     .append(isNegated ? "false" : ApiClient.encode(value));
         });
         return query.toString();
-    }
-
-    private static String json(Map<String, String> options) {
-        JsonObject json = new JsonObject();
-        options.forEach(json::addProperty);
-        return json.toString();
     }
 
     private static boolean isFailure(Answer answer) {

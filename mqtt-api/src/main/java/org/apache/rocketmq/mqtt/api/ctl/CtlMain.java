@@ -67,7 +67,7 @@ public final class CtlMain {
                       --yes                 answers questions with yes
                       --                    all that follows are arguments
             VALUE:    follows a space or "=", as in --limit=5
-            BODY:     - stands for the standard input, also as PASSWORD
+            BODY:     - stands for the standard input, also as PASSWORD, URL, --secretFile or --tokenFile
 
             environment (default: the gateway of this installation):
               MQTT_ADMIN_URL          such as http://127.0.0.1:9090

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copies;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copy;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Purpose;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -33,6 +35,10 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     private static final String TOO_MANY_COPIES =
             "The message was sent. The client has too many retries or dead letters since to tell whether it is one.";
     private static final String NO_POSITION = "The position of the client in the queue of the message is not known.";
+
+    private static final String REPLAY =
+            "A replay of the client matches the topic. Gateways do not record which messages a replay has sent;"
+                    + " the list of replays tells how far it is.";
 
     /** @param directory has the sessions of the client's groups */
     public CompletionStage<Explanation> explain(KnownClient client, Found message, ClientDirectory directory) {
@@ -93,6 +99,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
         }
         return client.progress().subscriptions().stream()
                 .filter(each -> matches(new TopicFilter(each.filter()), message.message()))
+                .sorted(Comparator.comparing(each -> !ReplayFilter.isOne(each.filter()))) // its text explains most
                 .limit(MAX_MATCHES)
                 .map(each -> explain(client, each, causes, groups))
                 .reduce((one, other) -> one.thenCombine(other, Explanation::better))
@@ -101,6 +108,10 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
 
     private CompletionStage<Explanation> explain(
             KnownClient client, Progress.Subscription subscription, Causes causes, GroupDiagnosis groups) {
+        if (ReplayFilter.isOne(subscription.filter())) {
+            return answer(
+                    new Explanation(client.id().value(), Verdict.UNKNOWN, REPLAY, subscription.filter(), null, null));
+        }
         PastDelivery past = causes.past();
         QueueName queue = queues.queueOf(new TopicFilter(subscription.filter()));
         Match match = new Match(client, past.message(), subscription, queue, false);
@@ -127,7 +138,8 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     }
 
     private static boolean matches(TopicFilter filter, Message message) {
-        TopicFilter topics = filter.withoutGroup();
+        ReplayFilter replay = ReplayFilter.of(filter);
+        TopicFilter topics = replay == null ? filter.withoutGroup() : replay.topics();
         return topics != null && topics.matches(message.topic());
     }
 

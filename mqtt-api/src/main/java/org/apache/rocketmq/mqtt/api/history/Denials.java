@@ -27,7 +27,11 @@ public final class Denials {
     private record Request(Authorizer.Person client, String action, String topic, Qos qos, long atMillis) {
 
         boolean isSubscription() {
-            return action.equals("subscribe") || action.equals("resume");
+            return action.equals("subscribe") || action.equals("resume") || isReplay();
+        }
+
+        boolean isReplay() {
+            return action.equals("replay");
         }
     }
 
@@ -92,6 +96,11 @@ public final class Denials {
         String rule = authorizer.ruleAgainst(request.client, request.action, request.topic, request.qos);
         if (!rule.isEmpty()) {
             return rule;
+        }
+        if (request.isReplay()) {
+            return authorizer.mayReplay(request.client, new TopicFilter(request.topic), request.qos)
+                    ? ""
+                    : "only a rule with allow replay allows it";
         }
         if (!request.isSubscription()) {
             return SystemTopics.showsClients(request.topic) ? "only gateways publish to this topic" : "";

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -122,12 +123,13 @@ public final class Recording {
         return !topics.isEmpty() && (covers(filter, topics) || covers(new TopicFilter(topics), filter.value()));
     }
 
-    /** The topics of a shared subscription. Empty for a message with the topic {@code $share/g/}. */
+    /** The topics of a shared subscription or a replay. Empty for a message with the topic {@code $share/g/}. */
     private static String withoutGroup(String filter) {
         if (!filter.startsWith("$")) {
             return filter;
         }
-        TopicFilter topics = new TopicFilter(filter).withoutGroup();
+        ReplayFilter replay = ReplayFilter.of(new TopicFilter(filter));
+        TopicFilter topics = replay == null ? new TopicFilter(filter).withoutGroup() : replay.topics();
         return topics == null ? "" : topics.value();
     }
 

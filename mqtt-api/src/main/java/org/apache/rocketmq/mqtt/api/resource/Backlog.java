@@ -25,7 +25,7 @@ public record Backlog(LightQueues queues, StoredQueues stored) {
     /** Each subscription takes requests to all brokers. */
     private static final int MAX_COUNTED = 200;
 
-    /** @param behind null for a shared subscription, or if it was not counted */
+    /** @param behind null for a shared subscription and a replay, or if it was not counted */
     record Subscription(
             String filter,
             int qos,

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.resource.HistoryResource.Event;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource.EventPage;
 import org.apache.rocketmq.mqtt.api.resource.InflightReader.InflightMessage;
 import org.apache.rocketmq.mqtt.api.resource.Texts.Language;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +101,11 @@ record ClientFindings(
                         : texts.text("diagnosis.away", Map.of("time", texts.since(since))),
                 behind() > 0
                         ? texts.text("diagnosis.away.waiting", Map.of("n", behind()))
-                        : texts.text("diagnosis.away.nothing"));
+                        : texts.text(hasReplay() ? "diagnosis.away.replay" : "diagnosis.away.nothing"));
+    }
+
+    private boolean hasReplay() {
+        return details != null && details.subscriptions().stream().anyMatch(each -> ReplayFilter.isOne(each.filter()));
     }
 
     /** A refusal before the last connection is solved. One during it comes from another device with this id. */

@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.resource.ClientOperations.DisconnectRequest;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Ids;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
 import org.apache.rocketmq.mqtt.common.internal.GroupIds;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -134,7 +135,7 @@ public record ClientResource(
                 .toList();
     }
 
-    /** The filters of its subscriptions, without their groups; none if the client is not known. */
+    /** The filters of its subscriptions, without groups and starts of replays; none if the client is not known. */
     CompletionStage<List<TopicFilter>> filters(ClientId client) {
         return directory.find(client).thenCompose(found -> {
             String gateway = found.map(each -> each.entry().node()).orElse(null);
@@ -143,10 +144,15 @@ public record ClientResource(
                             Progress.of(found.map(Found::state).orElse(SessionState.EMPTY)))
                     : operations.progress.ask(gateway, new Ids(List.of(client.value())));
             return progress.thenApply(session -> session.subscriptions().stream()
-                    .flatMap(each -> Stream.ofNullable(new TopicFilter(each.filter()).withoutGroup()))
+                    .flatMap(each -> Stream.ofNullable(topicsOf(new TopicFilter(each.filter()))))
                     .distinct()
                     .toList());
         });
+    }
+
+    private static @Nullable TopicFilter topicsOf(TopicFilter subscribed) {
+        ReplayFilter replay = ReplayFilter.of(subscribed);
+        return replay == null ? subscribed.withoutGroup() : replay.topics();
     }
 
     /** Without the number of dead letters. */
@@ -190,8 +196,11 @@ public record ClientResource(
                     return CompletableFuture.completedStage(new ClientDetails(
                             Client.of(found.entry(), connected.connection()),
                             details.subscriptions().stream()
-                                    .map(each ->
-                                            new Backlog.Subscription(each.filter(), each.qos(), each.behind(), null))
+                                    .map(each -> new Backlog.Subscription(
+                                            each.filter(),
+                                            each.qos(),
+                                            ReplayFilter.isOne(each.filter()) ? null : each.behind(),
+                                            null))
                                     .toList(),
                             connected.connection().behind(),
                             true,

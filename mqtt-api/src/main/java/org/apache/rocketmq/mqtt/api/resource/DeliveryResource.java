@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.api.diagnosis.KnownClient;
 import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
@@ -29,19 +30,36 @@ public record DeliveryResource(MessageResource messages, ClientResource clients,
     private CompletionStage<Explanation> explain(Request request) {
         ClientId client = Request.parse("client", request.required("client"), ClientId::new, "a client id");
         return messages.find(request.path("id"))
-                .thenCompose(found -> found.isPresent()
-                        ? explain(client, found.get())
-                        : CompletableFuture.completedStage(Explanation.of(
-                                client,
-                                Verdict.NOT_STORED,
-                                "RocketMQ does not have the message: it was not stored, or is deleted already.")))
+                .thenCompose(found ->
+                        found.isPresent() ? explain(client, found.get()) : explainMissing(client, request.path("id")))
                 .exceptionallyCompose(fault -> fault.getCause() instanceof GatewayException unanswered
                         ? CompletableFuture.completedStage(
                                 Explanation.of(client, Verdict.UNKNOWN, "No answer: " + unanswered.getMessage()))
                         : CompletableFuture.failedStage(fault));
     }
 
+    private CompletionStage<Explanation> explainMissing(ClientId client, String id) {
+        return messages.dueAt(id)
+                .thenApply(due -> due.isPresent()
+                        ? Explanation.of(
+                                client,
+                                Verdict.WAITING,
+                                "The message is delayed until " + due.get()
+                                        + ". The subscriptions at that time decide who gets it.")
+                        : Explanation.of(
+                                client,
+                                Verdict.NOT_STORED,
+                                "RocketMQ does not have the message: it was not stored, or is deleted already."));
+    }
+
     private CompletionStage<Explanation> explain(ClientId client, Found message) {
+        if (Forward.isSession(client)) {
+            return CompletableFuture.completedStage(
+                    Explanation.of(
+                            client,
+                            Verdict.UNKNOWN,
+                            "Gateways do not record which messages a forward has sent. See its oldest waiting message and its dead letters."));
+        }
         ClientDirectory directory = clients.directory();
         return directory.find(client).thenCompose(entry -> {
             Group group = Group.of(client.value());

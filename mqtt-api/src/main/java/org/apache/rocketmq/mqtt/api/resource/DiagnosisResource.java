@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.ClientDetails;
 import org.apache.rocketmq.mqtt.api.resource.HistoryResource.EventPage;
 import org.apache.rocketmq.mqtt.api.resource.InflightReader.InflightMessage;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
 
@@ -28,6 +29,9 @@ public record DiagnosisResource(ClientResource clients, HistoryResource history,
 
     private CompletionStage<FindingPage> diagnose(Request request) {
         ClientId client = ClientResource.id(request);
+        if (Forward.isSession(client)) {
+            throw ApiException.invalidText("id", client.value(), "a client; /forwards has the state of a forward");
+        }
         Texts.Language language = texts.of(request);
         CompletionStage<EventPage> past = history.of(client, EVENTS);
         return clients.directory()

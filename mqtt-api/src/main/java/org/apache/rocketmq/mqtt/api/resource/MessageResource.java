@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Most;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Subscriber;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.TopicRequest;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive.Found;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stored messages, who receives those of a topic, and who is behind. */
 public record MessageResource(
-        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups) {
+        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups, Timetable delayed) {
 
     /** Brokers index a new message a little later. */
     static final int INDEX_MILLIS = 500;
@@ -65,17 +66,33 @@ public record MessageResource(
     private CompletionStage<StoredMessage> message(Request request) {
         String id = request.path("id");
         boolean showsPayload = request.caller().role().includes(Role.OPERATOR);
-        return find(id).thenApply(found -> {
-            Found stored = found.orElseThrow(() -> new ApiException(
-                    ApiException.Code.NOT_FOUND,
-                    "message: " + id + " (expected: one that RocketMQ has stored and not deleted)"));
-            return new StoredMessage(
-                    id,
-                    stored.broker(),
-                    Instant.ofEpochMilli(stored.storedAtMillis()),
-                    stored.message().retain(),
-                    MessageView.of(stored.message(), showsPayload));
-        });
+        return find(id).thenCompose(found -> found.isEmpty()
+                ? dueAt(id).<StoredMessage>thenApply(due -> {
+                    throw notStored(id, due);
+                })
+                : CompletableFuture.completedStage(view(id, found.get(), showsPayload)));
+    }
+
+    private static StoredMessage view(String id, Found stored, boolean showsPayload) {
+        return new StoredMessage(
+                id,
+                stored.broker(),
+                Instant.ofEpochMilli(stored.storedAtMillis()),
+                stored.message().retain(),
+                MessageView.of(stored.message(), showsPayload));
+    }
+
+    /** Empty unless the message is delayed and still waits. */
+    CompletionStage<Optional<Instant>> dueAt(String id) {
+        return delayed.find(id).thenApply(found -> found.map(entry -> Instant.ofEpochMilli(entry.dueAtMillis())));
+    }
+
+    private static ApiException notStored(String id, Optional<Instant> dueAt) {
+        return new ApiException(
+                ApiException.Code.NOT_FOUND,
+                "message: " + id
+                        + dueAt.map(time -> " is delayed until " + time + " (expected: a published one; see /delayed)")
+                                .orElse(" (expected: one that RocketMQ has stored and not deleted)"));
     }
 
     private CompletionStage<SubscriberPage> subscribers(Request request) {

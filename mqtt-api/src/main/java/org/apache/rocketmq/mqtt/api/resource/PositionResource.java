@@ -7,8 +7,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.history.PositionMoves;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
@@ -16,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.http.Json;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -33,6 +36,9 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
 
     /** The clock of the caller may be ahead. */
     private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(5);
+
+    /** Marks a session whose client has not connected yet. No broker has such a queue. */
+    private static final QueueName NEVER_CONNECTED = new QueueName("$never-connected");
 
     record PositionRequest(@Nullable String to) {}
 
@@ -84,10 +90,23 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
         return time;
     }
 
+    /** A replay has no light queue in which a time could be found, so it moves only to now. */
     private CompletionStage<Map<QueueName, StartPoint>> positions(Found found, long millis) {
         CompletionStage<Map<QueueName, StartPoint>> all = CompletableFuture.completedStage(new HashMap<>());
+        Set<QueueName> replays = found.state().subscriptions().keySet().stream()
+                .filter(filter -> ReplayFilter.isOne(filter.value()))
+                .map(ReplayFilter::queueOf)
+                .collect(Collectors.toSet());
         for (QueueName queue : found.state().positions().keySet()) {
-            all = all.thenCombine(clients.backlog().stored().startAt(queue, millis), (positions, position) -> {
+            boolean isReplay = replays.contains(queue);
+            if (queue.equals(NEVER_CONNECTED) || (isReplay && millis != TO_NOW)) {
+                continue;
+            }
+            // now is the end of the log, for all queues
+            QueueName asked = isReplay
+                    ? clients.backlog().queues().peerQueueOf(found.entry().client())
+                    : queue;
+            all = all.thenCombine(clients.backlog().stored().startAt(asked, millis), (positions, position) -> {
                 positions.put(queue, position);
                 return positions;
             });

@@ -15,11 +15,14 @@ import { client } from './views/client.js';
 import { clients } from './views/clients.js';
 import { cluster } from './views/cluster.js';
 import { find } from './views/find.js';
+import { forward } from './views/forward.js';
+import { forwards } from './views/forwards.js';
 import { group } from './views/group.js';
 import { groups } from './views/groups.js';
 import { message } from './views/message.js';
 import { messages } from './views/messages.js';
 import { overview } from './views/overview.js';
+import { pending } from './views/pending.js';
 import { publish } from './views/publish.js';
 import { rules } from './views/rules.js';
 import { setup } from './views/setup.js';
@@ -29,7 +32,7 @@ import { traces } from './views/traces.js';
 import { trouble } from './views/trouble.js';
 import { users } from './views/users.js';
 
-const VIEWS = { audit, bans, client, clients, cluster, find, group, groups, message, messages, overview, publish, rules, setup, tokens, topics, traces, trouble, users };
+const VIEWS = { audit, bans, client, clients, cluster, find, forward, forwards, group, groups, message, messages, overview, pending, publish, rules, setup, tokens, topics, traces, trouble, users };
 
 /** Scripts cannot see the cookie. Without this mark, each first visit would be a refused request in the audit log. */
 const SIGNED_IN = 'mqtt.signedIn';

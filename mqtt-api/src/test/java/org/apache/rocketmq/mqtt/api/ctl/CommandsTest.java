@@ -65,6 +65,7 @@ final class CommandsTest {
                     .filter(name ->
                             !name.equals("reason") || !parameters(operation).contains(name)) // never in a body
                     .map(name -> name.startsWith("no-") ? name.substring(3) : name)
+                    .map(name -> name.replace(JsonBody.FILE, ""))
                     .toList();
             assertThat(command.hasJsonBody() ? properties(operation) : parameters(operation))
                     .as(command.words())

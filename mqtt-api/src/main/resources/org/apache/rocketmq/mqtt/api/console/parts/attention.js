@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The clients and groups that need attention, in one list. */
+/** The clients, groups and forwards that need attention, in one list. */
 import { html, nothing } from '../lit/lit-html.js';
+import { call, settled } from '../core/api.js';
 import { link } from '../core/route.js';
 import { t } from '../core/texts.js';
+import { forwardLink, forwardState } from './forwards.js';
 import { loadTop, needsAttention, subjectLink, topLists } from './top-lists.js';
 import { problemBox } from './verdict.js';
 
@@ -11,12 +13,20 @@ const SHOWN = 3;
 /** @param {AbortSignal} signal */
 export function loadAttention(signal) {
   const lists = topLists().filter(({ severity }) => severity);
-  return Promise.all(
-    lists.map(async (list) => {
+  return Promise.all([
+    loadForwards(signal),
+    ...lists.map(async (list) => {
       const { problem, items = [] } = await loadTop(list, 100, signal);
       return { list, problem, items: items.filter((item) => needsAttention(list, item)) };
     }),
-  );
+  ]);
+}
+
+const FORWARDS = { name: 'forwards', severity: 'error', subject: forwardLink, all: link('forwards'), describe: (item) => forwardState(item).advice };
+
+async function loadForwards(signal) {
+  const { problem, items = [] } = await settled(call('listForwards', {}, { signal }));
+  return { list: FORWARDS, problem, items: items.filter((item) => forwardState(item).severity === 'error') };
 }
 
 /** @param {{list: any, problem?: Error, items: any[]}[]} lists */
@@ -30,11 +40,11 @@ export function attentionCard(lists) {
       ${lists.map(({ list, items }) => [
         items.slice(0, SHOWN).map(
           (item) => html`<li>
-            <span class="badge ${list.severity}">${t(`top.${list.name}.title`)}</span> ${subjectLink(item)}
+            <span class="badge ${list.severity}">${t(`top.${list.name}.title`)}</span> ${(list.subject ?? subjectLink)(item)}
             <p>${list.describe(item)}</p>
           </li>`,
         ),
-        items.length > SHOWN ? html`<li><a href=${link('trouble', { list: list.name })}>${t('overview.all')}</a></li>` : nothing,
+        items.length > SHOWN ? html`<li><a href=${list.all ?? link('trouble', { list: list.name })}>${t('overview.all')}</a></li>` : nothing,
       ])}
     </ul>
   </section>`;

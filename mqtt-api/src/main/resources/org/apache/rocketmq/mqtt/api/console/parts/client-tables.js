@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The evidence below the verdict on a client. */
 import { html, nothing } from '../lit/lit-html.js';
+import { offers } from '../core/contract.js';
 import { link } from '../core/route.js';
 import { moment, number, size, visible } from '../core/format.js';
 import { rich, t, word } from '../core/texts.js';
+import { unsubscribe } from './subscriptions.js';
 import { table } from './table.js';
 import { problemBox } from './verdict.js';
 
@@ -12,16 +14,23 @@ export const topicLink = ({ topic }) => (topic === undefined ? t('message.gone')
 
 const isShared = (filter) => /^\$(share|oshare|queue)\//.test(filter);
 
-/** @param {any[]} subscriptions */
-export function subscriptionTable(subscriptions) {
+const isReplay = (filter) => /^\$(s|sp|stream)\//.test(filter);
+
+const addressOf = (filter) => (isShared(filter) ? link('group', { id: filter }) : isReplay(filter) ? link('pending', { list: 'replays' }) : link('topics', { topic: filter }));
+
+/** @param {any[]} subscriptions @param {string} id Of the client. */
+export function subscriptionTable(subscriptions, id) {
   /** @type {import('./table.js').Column[]} */
   const columns = [
-    { label: t('filter'), cell: ({ filter }) => html`<a href=${isShared(filter) ? link('group', { id: filter }) : link('topics', { topic: filter })}>${visible(filter)}</a>` },
+    { label: t('filter'), cell: ({ filter }) => html`<a href=${addressOf(filter)}>${visible(filter)}</a>` },
     { label: 'QoS', kind: 'number', cell: ({ qos }) => qos },
     { label: t('behind'), kind: 'number', cell: ({ behind }) => number(behind) },
   ];
   // Known only for absent clients, and for groups.
   if (subscriptions.some(({ oldestAt }) => oldestAt)) columns.push({ label: t('oldest'), cell: ({ oldestAt }) => moment(oldestAt) });
+  if (offers('unsubscribeClient')) {
+    columns.push({ label: t('actions'), cell: ({ filter }) => html`<button @click=${() => unsubscribe(id, filter)}>${t('users.remove')}</button>` });
+  }
   return table({ caption: t('subscriptions'), empty: t('subscriptions.none'), items: subscriptions, columns });
 }
 
@@ -44,6 +53,7 @@ export function deniedTable(denials = []) {
 }
 
 function requestOf({ client, action, topic }) {
+  if (action === 'replay') return { client, topic: `$s/latest/${topic}`, action: 'subscribe' };
   return { client, topic, action: action === 'subscribe' || action === 'resume' ? 'subscribe' : 'publish', retain: action === 'retain' };
 }
 

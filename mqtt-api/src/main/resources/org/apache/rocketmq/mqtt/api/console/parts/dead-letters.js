@@ -11,8 +11,8 @@ import { act } from './notice.js';
 import { table } from './table.js';
 import { problemBox } from './verdict.js';
 
-/** @param {any} page @param {string} id Of the client. @param {number} count Also those that the page does not have. */
-export function deadLetterTable(page, id, count) {
+/** @param {any} page @param {string} id Of the client. @param {number} count Also those that the page does not have. @param {string} [name] For people. */
+export function deadLetterTable(page, id, count, name = id) {
   if (page.problem) return problemBox(page.problem);
   if (page.items.length === 0) return nothing;
   /** @type {import('./table.js').Column[]} */
@@ -28,7 +28,7 @@ export function deadLetterTable(page, id, count) {
   return html`
     ${table({ caption: t('deadLetters'), empty: '', items: page.items, columns })}
     ${offers('redeliverAll') && count > 1
-      ? html`<p class="actions"><button @click=${() => redeliverAll(id, Math.min(count, MOST))}>${t('redeliver.all', { n: Math.min(count, MOST) })}</button></p>`
+      ? html`<p class="actions"><button @click=${() => redeliverAll(id, Math.min(count, MOST), name)}>${t('redeliver.all', { n: Math.min(count, MOST) })}</button></p>`
       : nothing}
   `;
 }
@@ -45,7 +45,7 @@ function redeliver(id, letter) {
   return act(() => call('redeliver', { id, message: letter.id }), tell);
 }
 
-async function redeliverAll(id, count) {
-  const answer = await confirm({ title: t('redeliver.title', { n: count, id }), text: t('redeliver.text'), action: t('redeliver.action'), count });
+async function redeliverAll(id, count, name) {
+  const answer = await confirm({ title: t('redeliver.title', { n: count, id: name }), text: t('redeliver.text'), action: t('redeliver.action'), count });
   if (answer) await act(() => call('redeliverAll', { id, reason: answer.reason }), tell);
 }

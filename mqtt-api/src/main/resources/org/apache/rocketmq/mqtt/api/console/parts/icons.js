@@ -9,6 +9,8 @@ const PATHS = {
   clients: 'M7 7h10v10H7zM10 3v4M14 3v4M10 17v4M14 17v4M3 10h4M3 14h4M17 10h4M17 14h4',
   groups: 'M3 12h7M10 12l7-7h4M10 12h11M10 12l7 7h4',
   topics: 'M4 4h7v4H4zM7 8v10h6M7 12h6M13 10h7v4h-7zM13 16h7v4h-7z',
+  pending: 'M6 3h12M6 21h12M7 3v4l10 10v4M17 3v4L7 17v4',
+  forwards: 'M14 5l7 7-7 7M21 12H10a7 7 0 0 0-7 7',
   publish: 'M21 3 3 10l7 4 4 7zM10 14 21 3',
   traces: 'M4 6h.01M4 12h.01M4 18h.01M9 6h11M9 12h8M9 18h11',
   rules: 'M12 3 4 6v6c0 4 3 7 8 9 5-2 8-5 8-9V6zM9 12l2 2 4-4',

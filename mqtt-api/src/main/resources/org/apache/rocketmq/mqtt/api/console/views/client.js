@@ -1,26 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 import { html, nothing } from '../lit/lit-html.js';
-import { Problem, call, settled } from '../core/api.js';
+import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
 
 import { ago, duration, moment, visible } from '../core/format.js';
-import { link } from '../core/route.js';
+import { link, replace } from '../core/route.js';
 import { currentLanguage, t } from '../core/texts.js';
 import { clientActions } from '../parts/client-actions.js';
 import { deniedTable, eventTable, inflightTable, subscriptionTable } from '../parts/client-tables.js';
 import { clientState } from '../parts/clients.js';
 import { deadLetterTable } from '../parts/dead-letters.js';
+import { subscribeForm } from '../parts/subscriptions.js';
 import { problemBox, unreachedNote, verdict } from '../parts/verdict.js';
+
+/** The session of a forward has its own view. */
+const FORWARD = '$share//forward/';
 
 /** @type {import('../core/page.js').View} */
 export const client = {
   every: 2000,
   title: ({ id = '' }) => visible(id),
   async load({ id = '' }, signal) {
+    if (id.startsWith(FORWARD)) return replace(link('forward', { name: id.slice(FORWARD.length) }));
     const part = (operation, isWanted = true) =>
       offers(operation) && isWanted ? settled(call(operation, { id, limit: 100, language: currentLanguage() }, { signal })) : { items: [] };
     const [found, events, diagnosis] = await Promise.all([settled(call('client', { id }, { signal })), part('clientEvents'), part('diagnosis')]);
     const details = found.problem ? withoutSession(id, found.problem, events) : found;
+    if (!details) return {};
     const [inflight, deadLetters] = await Promise.all([
       part('inflight', details.client.connection?.inflight > 0),
       part('deadLetters', details.deadLetters > 0),
@@ -28,6 +34,10 @@ export const client = {
     return { details, events, diagnosis, inflight, deadLetters };
   },
   render({ details, events, diagnosis, inflight, deadLetters }, { id }) {
+    if (!details) {
+      const advice = offers('subscribeClient') ? t('subscriptions.early') : undefined;
+      return html`${verdict([{ severity: 'error', text: t('client.unknown', { id }), advice }])} ${subscribeForm(id)}`;
+    }
     return html`
       ${diagnosis.problem ? problemBox(diagnosis.problem) : verdict(diagnosis.items.map(withGroupLink))} ${unreachedNote(details.unreached)} ${clientActions(details.client)}
       <div class="columns">
@@ -37,9 +47,8 @@ export const client = {
         </section>
         ${offers('clientEvents') ? html`<section>${eventTable(events)}</section>` : nothing}
       </div>
-      ${deniedTable(events.denials)} ${subscriptionTable(details.subscriptions)} ${inflightTable(inflight)}
+      ${deniedTable(events.denials)} ${subscriptionTable(details.subscriptions, id)} ${subscribeForm(id)} ${inflightTable(inflight)}
       ${deadLetterTable(deadLetters, id, details.deadLetters)}
-      
     `;
   },
 };
@@ -52,7 +61,7 @@ function withGroupLink(finding) {
 /** A device without a stored session is unknown as soon as its connection ends, but its history tells why. */
 function withoutSession(id, problem, { items = [], denials = [], unreached = [] }) {
   if (problem.status !== 404) throw problem;
-  if (items.length === 0 && denials.length === 0) throw new Problem({ status: 404, code: problem.code, detail: t('client.unknown', { id }) });
+  if (items.length === 0 && denials.length === 0) return undefined;
   const disconnectedAt = items.find(({ kind }) => kind === 'disconnected')?.at;
   return { client: { id, state: 'away', persistent: false, disconnectedAt }, subscriptions: [], behind: 0, isComplete: true, deadLetters: 0, unreached };
 }

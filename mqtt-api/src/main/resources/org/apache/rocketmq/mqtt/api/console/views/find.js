@@ -17,6 +17,12 @@ async function hasHistory(answer) {
   return items.length > 0 || denials.length > 0;
 }
 
+/** A delayed message is in RocketMQ only from its time on. */
+async function findMessage(ask, id) {
+  const [stored, delayed] = await Promise.all([ask('message', { id }), ask('showDelayed', { id })]);
+  return stored.id ? stored : delayed;
+}
+
 /** @type {import('../core/page.js').View} */
 export const find = {
   title: () => t('find.title'),
@@ -27,7 +33,7 @@ export const find = {
       ask('clients', { id: [q] }),
       ask('clients', { prefix: q, limit: SHOWN }),
       // No message id is shorter; so a short text costs no search in the brokers.
-      q.length >= 16 ? ask('message', { id: q }) : {},
+      q.length >= 16 ? findMessage(ask, q) : {},
     ]);
     const isClient = exact.items?.length > 0 || (go && (await hasHistory(ask('clientEvents', { id: q, limit: 1 }))));
     const target = message.id ? link('message', { id: q }) : isClient ? link('client', { id: q }) : undefined;
@@ -50,6 +56,9 @@ export const find = {
           ${/^[\d.]+\.\d+$|^[\da-f]*:[\da-f:]+$/i.test(q)
             ? html`<p><a href=${link('clients', { address: q })}>${t('find.address', { q })}</a></p>
                 <p><a href=${link('trouble', { list: 'refused', address: q })}>${t('find.refused', { q })}</a></p>`
+            : nothing}
+          ${offers('subscribeClient') && clients.items?.length === 0 && !message.id
+            ? html`<p><a href=${link('client', { id: q })}>${rich('find.newClient', { q: visible(q) })}</a></p>`
             : nothing}
           ${clients.next ? html`<p><a href=${link('clients', { prefix: q })}>${t('find.more')}</a></p>` : nothing}
           ${offers('subscribers') || offers('retained')

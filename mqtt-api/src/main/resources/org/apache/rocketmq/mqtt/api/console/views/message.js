@@ -4,8 +4,10 @@ import { call, settled } from '../core/api.js';
 import { offers } from '../core/contract.js';
 import { moment, size, visible } from '../core/format.js';
 import { go, link } from '../core/route.js';
-import { t, word } from '../core/texts.js';
+import { rich, t, word } from '../core/texts.js';
+import { cancelButton } from '../parts/delayed.js';
 import { payloadView } from '../parts/payload.js';
+import { receiptTable } from '../parts/receipts.js';
 import { problemBox, verdict } from '../parts/verdict.js';
 
 const MOST_LEVELS = 6;
@@ -15,22 +17,33 @@ const SEVERITY = { delivered: 'ok', waiting: 'warning', in_flight: 'warning', re
 export const message = {
   title: () => t('message'),
   async load({ id, client }, signal) {
-    const [stored, delivery] = await Promise.all([
+    const [stored, receipts, delivery] = await Promise.all([
       settled(call('message', { id }, { signal })),
+      settled(call('showReceipts', { id }, { signal })),
       client && offers('deliveries') ? settled(call('deliveries', { id, client }, { signal })) : undefined,
     ]);
-    return { stored, delivery, receivers: stored.message && !client ? await candidates(stored.message.topic, signal) : [] };
+    const delayed = stored.problem?.status === 404 ? await settled(call('showDelayed', { id }, { signal })) : {};
+    if (delayed.dueAt) return { delayed };
+    return { stored, receipts, delivery, receivers: stored.message && !client ? await candidates(stored.message.topic, signal) : [] };
   },
-  render: ({ stored, delivery, receivers }, { id, client }) => html`
+  render: ({ delayed, stored, receipts, delivery, receivers }, { id, client }) => delayed ? waiting(delayed) : html`
     ${delivery ? deliveryVerdict(delivery) : nothing} ${offers('deliveries') ? question(id, client) : nothing}
     ${receivers.length
       ? html`<p class="actions">
           ${receivers.map((one) => html`<a class="button" href=${link('message', { id, client: one })}>${visible(one)}</a>`)}
         </p>`
       : nothing}
-    ${stored.problem ? problemBox(stored.problem) : details(stored)}
+    ${receiptTable(receipts)} ${stored.problem ? problemBox(stored.problem) : details(stored)}
   `,
 };
+
+function waiting(delayed) {
+  return html`
+    ${verdict([{ severity: 'warning', text: rich('delayed.until', { time: moment(delayed.dueAt) }) }])}
+    <p class="actions">${cancelButton(delayed, () => go(link('pending')))}</p>
+    ${details(delayed)}
+  `;
+}
 
 /** The subscribers of a topic, and the clients whose ids are levels of it: these may be away, without a session. */
 async function candidates(topic, signal) {
@@ -67,7 +80,7 @@ function details({ id, broker, storedAt, retain, message: content }) {
     [t('message.id'), visible(id)],
     [t('topic'), html`<a href=${link('topics', { topic })}>${visible(topic)}</a>`],
     [t('message.publisher'), publisher ? html`<a href=${link('client', { id: publisher })}>${visible(publisher)}</a>` : t('message.backend')],
-    [t('message.storedAt'), html`${moment(storedAt)} ${broker}`],
+    [t('message.storedAt'), storedAt && html`${moment(storedAt)} ${broker}`],
     ['QoS', `${qos}${retain ? `, ${t('message.retain')}` : ''}`],
     [t('message.size'), size(payloadBytes)],
     [t('message.contentType'), contentType && visible(contentType)],

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api.ctl;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.file.FileText;
+
+/**
+ * Makes the body of a request from options and arguments. Other users of the host can see the arguments of a process, so
+ * secrets can come from a file or the standard input.
+ */
+final class JsonBody {
+
+    /** An option with this ending names a file, whose first line is the property without the ending. */
+    static final String FILE = "File";
+
+    private static final String INPUT = "-";
+
+    private final JsonObject json = new JsonObject();
+    private boolean hasReadInput;
+
+    private JsonBody() {}
+
+    static String of(Arguments arguments) {
+        JsonBody body = new JsonBody();
+        List<String> parameters = arguments.command().parameters();
+        for (int i = 0; i < parameters.size(); i++) {
+            body.addArgument(
+                    parameters.get(i),
+                    arguments.values().subList(i, arguments.values().size()));
+        }
+        arguments.options().forEach(body::addOption);
+        return body.json.toString();
+    }
+
+    /** @param values that of the parameter, and all later ones */
+    private void addArgument(String parameter, List<String> values) {
+        String value = values.get(0);
+        switch (parameter) {
+            case Command.PASSWORD, "URL" ->
+                json.addProperty(parameter.toLowerCase(Locale.ROOT), value.equals(INPUT) ? firstLine(INPUT) : value);
+            case "FILTER" -> json.addProperty("filter", value);
+            case Command.FILTERS -> {
+                JsonArray filters = new JsonArray();
+                values.forEach(filters::add);
+                json.add("filters", filters);
+            }
+            default -> {} // it is in the path
+        }
+    }
+
+    private void addOption(String name, String value) {
+        if (name.endsWith(FILE)) {
+            json.addProperty(name.substring(0, name.length() - FILE.length()), firstLine(value));
+        } else {
+            json.addProperty(name, value);
+        }
+    }
+
+    private String firstLine(String file) {
+        boolean isInput = file.equals(INPUT);
+        if (isInput && hasReadInput) {
+            throw new UsageException("- is given twice (expected: one value from the standard input)");
+        }
+        hasReadInput |= isInput;
+        try {
+            byte[] bytes = isInput ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
+            return FileText.of(bytes).lines().findFirst().orElse("");
+        } catch (IOException e) {
+            throw new UsageException(e + " (expected: a file that can be read)");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+/** One forward. */
+import { html, nothing } from '../lit/lit-html.js';
+import { call, settled } from '../core/api.js';
+import { offers } from '../core/contract.js';
+import { duration, number, secondsSince, visible } from '../core/format.js';
+import { go, link } from '../core/route.js';
+import { t } from '../core/texts.js';
+import { confirm } from '../parts/confirm.js';
+import { deadLetterTable } from '../parts/dead-letters.js';
+import { figures } from '../parts/figures.js';
+import { forwardForm, forwardState } from '../parts/forwards.js';
+import { act } from '../parts/notice.js';
+import { verdict } from '../parts/verdict.js';
+
+/** @type {import('../core/page.js').View} */
+export const forward = {
+  every: 2000,
+  title: ({ name = '' }) => visible(name),
+  async load({ name = '' }, signal) {
+    const one = await call('showForward', { name }, { signal });
+    return { one, deadLetters: one.deadLetters > 0 ? await settled(call('deadLetters', { id: one.session, limit: 100 }, { signal })) : { items: [] } };
+  },
+
+  render: ({ one, deadLetters }) => html`
+    ${verdict([forwardState(one)])}
+    ${figures([
+      { label: t('behind'), value: number(one.behind) },
+      { label: t('group.oldest'), value: one.oldestAt ? duration(secondsSince(one.oldestAt)) : '–' },
+      { label: t('forward.forwarded'), value: number(one.forwarded) },
+      { label: t('deadLetters'), value: number(one.deadLetters) },
+    ])}
+    <div class="actions">
+      ${offers('movePosition') ? html`<button @click=${() => move(one)}>${t('group.move')}</button>` : nothing}
+      ${offers('deleteForward') ? html`<button @click=${() => remove(one.name)}>${t('group.delete')}</button>` : nothing}
+    </div>
+    <div class="box">${facts(one)}</div>
+    ${offers('saveForward') ? forwardForm(one) : nothing} ${deadLetterTable(deadLetters, one.session, one.deadLetters, one.name)}
+  `,
+};
+
+function facts({ url, filters, batchSize, isSigned, hasToken, gateway }) {
+  const rows = [
+    ['URL', visible(url)],
+    [t('filter'), filters.map((one) => html`<div>${visible(one)}</div>`)],
+    [t('forward.batchSize'), number(batchSize)],
+    [t('forward.secret'), isSigned ? t('yes') : t('no')],
+    [t('forward.token'), hasToken ? t('yes') : t('no')],
+    [t('gateway'), gateway ?? '–'],
+  ];
+  return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+}
+
+async function move({ name, session }) {
+  const fields = html`<label>${t('group.move.to')} <input type="datetime-local" name="to" /></label>`;
+  const answer = await confirm({ title: t('group.move.title', { id: name }), text: t('forward.move.text'), action: t('group.move.action'), fields });
+  if (!answer) return;
+  const to = answer.to ? new Date(answer.to).toISOString() : 'now';
+  await act(() => call('movePosition', { id: session, reason: answer.reason }, { body: { to } }), () => ({ text: t('group.moved', { id: name }) }));
+}
+
+async function remove(name) {
+  const answer = await confirm({ title: t('forward.delete.title', { name }), text: t('forward.delete.text'), action: t('forward.delete.action') });
+  if (!answer) return;
+  await act(
+    () => call('deleteForward', { name, reason: answer.reason }),
+    () => {
+      go(link('forwards'));
+      return { text: t('forward.deleted', { name }) };
+    },
+  );
+}

@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URLEncoder;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.api.access.Role;
+import org.apache.rocketmq.mqtt.api.access.Token;
+import org.apache.rocketmq.mqtt.api.ctl.Ctl;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Delayed messages, receipts, replays, subscriptions of clients and forwards, in the API and in mqttctl. */
+final class DeviceRoutesTest {
+
+    private static final String SECRET = "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY=";
+    private static final String FORWARD = "{\"url\":\"http://127.0.0.1:1/hidden-path\",\"filters\":[\"a/#\"]";
+
+    private final FakeDirectory directory = new FakeDirectory();
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private TestGateway gateway;
+
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        gateway = new TestGateway(new InMemoryCluster().join("one"), directory, folder);
+        gateway.tokens.put(new Token("plant", Role.PUBLISHER, Token.hashOf("publisher"), null));
+        gateway.tokens.put(new Token("ann", Role.OPERATOR, Token.hashOf("operator"), null));
+        gateway.tokens.put(new Token("bob", Role.VIEWER, Token.hashOf("viewer"), null));
+    }
+
+    @AfterEach
+    void stop() {
+        gateway.close();
+    }
+
+    private int status(String token, String method, String path, String body) throws Exception {
+        return gateway.send(method, path, body, token).statusCode();
+    }
+
+    /** Publishes as an admin, and returns the id. */
+    private String publish(String query) throws Exception {
+        JsonObject published = JsonParser.parseString(
+                        gateway.send("POST", "/publish?" + query, "content").body())
+                .getAsJsonObject();
+        Schema.check("Published", published);
+        return published.get("id").getAsString();
+    }
+
+    private int ctl(String... line) {
+        printed.reset();
+        PrintStream out = new PrintStream(printed, true, UTF_8);
+        return new Ctl("http://127.0.0.1:" + gateway.address().getPort(), TestGateway.ADMIN, out, out, question -> true)
+                .run(List.of(line));
+    }
+
+    private String printed() {
+        return printed.toString(UTF_8);
+    }
+
+    @Test
+    void aPublisherCancelsOnlyWhatItMayPublish() throws Exception {
+        String own = "/delayed/" + publish("topic=plant/1&delaySeconds=60");
+        String other = "/delayed/" + publish("topic=office/1&delaySeconds=60");
+
+        assertThat(gateway.get("/delayed", "DelayedPage").get("total").getAsInt())
+                .isEqualTo(2);
+        assertThat(gateway.get(own, "Delayed").toString()).contains("content");
+        assertThat(gateway.send("GET", own, "", "viewer").body())
+                .contains("plant/1")
+                .doesNotContain("content");
+        assertThat(gateway.send("GET", "/delayed", "", "viewer").body())
+                .contains("plant/1")
+                .doesNotContain("content");
+        assertThat(status("publisher", "GET", own, "")).isEqualTo(403);
+        assertThat(status("viewer", "DELETE", own, "")).isEqualTo(403);
+        assertThat(status("publisher", "DELETE", other, "")).isEqualTo(403);
+        assertThat(gateway.send("DELETE", own, "", "publisher").body())
+                .contains("dueAt")
+                .doesNotContain("content");
+        assertThat(status("publisher", "DELETE", own, "")).isEqualTo(404);
+        assertThat(status("operator", "DELETE", other, "")).isEqualTo(200);
+    }
+
+    @Test
+    void aDelayedMessageIsNotReportedAsLost() throws Exception {
+        String id = publish("topic=plant/1&delaySeconds=60");
+
+        assertThat(gateway.send("GET", "/messages/" + id, "").body()).contains("404", "is delayed until");
+        assertThat(gateway.get("/messages/" + id + "/deliveries?client=car", "Delivery")
+                        .toString())
+                .contains("waiting", "is delayed until");
+    }
+
+    @Test
+    void refusesOptionsOfAPublishThatCannotWork() throws Exception {
+        for (String options : List.of(
+                "delaySeconds=-1",
+                "delaySeconds=99999999",
+                "wait=other",
+                "timeoutSeconds=1",
+                "wait=receipt&timeoutSeconds=301",
+                "wait=receipt&delaySeconds=1",
+                "wait=answer&responseTopic=plant/1")) {
+            assertThat(status("publisher", "POST", "/publish?topic=plant/1&" + options, "x"))
+                    .as(options)
+                    .isEqualTo(400);
+        }
+        assertThat(status("publisher", "POST", "/publish?topic=office/1&delaySeconds=1", "x"))
+                .isEqualTo(403);
+        assertThat(gateway.send("POST", "/publish?topic=plant/1&wait=answer&responseTopic=plant/2", "x", "publisher")
+                        .body())
+                .contains("403", "lets user=plant subscribe");
+        assertThat(gateway.messages.appended()).isEmpty();
+    }
+
+    @Test
+    void showsTheReceiptsOfAMessage() throws Exception {
+        String id = publish("topic=plant/1&receipt=order-7&wait=receipt");
+
+        assertThat(gateway.get("/receipts/" + id, "ReceiptList").toString()).contains("acknowledged", "order-7");
+        assertThat(gateway.get("/receipts", "AwaitedReceiptPage").getAsJsonArray("items"))
+                .isEmpty();
+        assertThat(status("viewer", "GET", "/receipts/no-dot", "")).isEqualTo(400);
+        assertThat(ctl("receipts", "show", id)).isZero();
+        assertThat(printed()).contains("acknowledged");
+    }
+
+    @Test
+    void onlyAdminsChangeForwardsAndNoRoleSeesTheirSecrets() throws Exception {
+        String body = FORWARD + ",\"secret\":\"" + SECRET + "\",\"token\":\"hidden-token\"}";
+        assertThat(status("operator", "PUT", "/forwards/f", body)).isEqualTo(403);
+
+        HttpResponse<String> saved = gateway.send("PUT", "/forwards/f", body);
+
+        assertThat(List.of(
+                        saved.body(),
+                        gateway.get("/forwards", "ForwardList").toString(),
+                        gateway.get("/forwards/f", "Forward").toString()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("hidden-path", "\"isSigned\":true")
+                        .doesNotContain("whsec_", "hidden-token"));
+        assertThat(gateway.send("GET", "/forwards", "", "operator").body())
+                .contains("127.0.0.1")
+                .doesNotContain("hidden");
+        assertThat(gateway.get("/audit", "AuditPage").toString())
+                .contains("/forwards/f")
+                .doesNotContain("whsec_", "hidden");
+        assertThat(status("operator", "DELETE", "/forwards/f", "")).isEqualTo(403);
+        assertThat(gateway.send("PUT", "/forwards/f", FORWARD + "}").body()).contains("\"hasToken\":true");
+        assertThat(gateway.send("PUT", "/forwards/f", FORWARD.replace("hidden", "other") + "}")
+                        .body())
+                .contains("\"hasToken\":false", "\"isSigned\":false");
+    }
+
+    @Test
+    void refusesForwardsThatCannotWork() throws Exception {
+        for (String body : List.of(
+                FORWARD.replace("http:", "ftp:"),
+                FORWARD.replace("a/#", "$share/g/a"),
+                FORWARD.replace("a/#", "$s/-1m/a"),
+                FORWARD.replace("\"a/#\"", ""),
+                FORWARD + ",\"batchSize\":0",
+                FORWARD + ",\"token\":\"hidden\\ntoken\"")) {
+            HttpResponse<String> refusal = gateway.send("PUT", "/forwards/f", body + "}");
+            assertThat(refusal.statusCode()).as(body).isEqualTo(400);
+            assertThat(refusal.body()).doesNotContain("hidden");
+        }
+        assertThat(status(TestGateway.ADMIN, "PUT", "/forwards/_f", FORWARD + "}"))
+                .isEqualTo(400);
+    }
+
+    @Test
+    void operatorsSubscribeClientsButNoForwards() throws Exception {
+        String path = "/clients/car/subscriptions";
+        String forward = URLEncoder.encode(Forward.sessionOf("f").value(), UTF_8);
+
+        assertThat(status("viewer", "PUT", path, "{\"filter\":\"a\"}")).isEqualTo(403);
+        for (String body :
+                List.of("{}", "{\"filter\":\"a/#/b\"}", "{\"filter\":\"$s/soon/a\"}", "{\"filter\":\"a\",\"qos\":3}")) {
+            assertThat(status("operator", "PUT", path, body)).as(body).isEqualTo(400);
+        }
+        assertThat(status("operator", "PUT", path.replace("car", forward), "{\"filter\":\"a\"}"))
+                .isEqualTo(400);
+        assertThat(gateway.devices.subscriptions).isEmpty();
+        Schema.check(
+                "ClientSubscription",
+                JsonParser.parseString(gateway.send("PUT", path, "{\"filter\":\"a\"}", "operator")
+                        .body()));
+        assertThat(gateway.devices.subscriptions).isEqualTo(Map.of("car a", Qos.AT_LEAST_ONCE));
+    }
+
+    @Test
+    void aReplayIsNoOrdinarySubscription() throws Exception {
+        TopicFilter replay = new TopicFilter("$s/-15m/a/#");
+        QueueName queue = ReplayFilter.queueOf(replay);
+        directory.store(
+                "car",
+                SessionState.EMPTY.after(List.of(
+                        new SessionChange.Subscribed(
+                                replay,
+                                Qos.AT_LEAST_ONCE,
+                                queue,
+                                new StartPoint(Map.of("$since", 1L)),
+                                SubscriptionOptions.NONE),
+                        new SessionChange.Moved(new QueueName("$never-connected"), "", 0))));
+
+        assertThat(gateway.get("/clients/car", "ClientDetails")
+                        .getAsJsonArray("subscriptions")
+                        .toString())
+                .contains("-15m")
+                .doesNotContain("behind");
+        assertThat(gateway.get("/messages/a.1/deliveries?client=car", "Delivery")
+                        .toString())
+                .contains("unknown", "A replay of the client");
+        assertThat(status("operator", "PUT", "/clients/car/position", "{\"to\":\"2020-01-31T00:00:00Z\"}"))
+                .isEqualTo(200);
+        assertThat(gateway.clients.moved).isEmpty();
+        assertThat(gateway.send("GET", "/clients/car/diagnosis", "").body()).contains("replay are not counted");
+        assertThat(status("operator", "PUT", "/clients/car/position", "{\"to\":\"now\"}"))
+                .isEqualTo(200);
+        assertThat(gateway.clients.moved).containsOnlyKeys(queue);
+        assertThat(gateway.get("/replays", "ReplayList").get("total").getAsInt())
+                .isZero();
+    }
+
+    @Test
+    void mqttctlDelaysAndCancels() {
+        assertThat(ctl("publish", "plant/1", "later", "--delaySeconds", "60", "-o", "json"))
+                .isZero();
+        String id =
+                JsonParser.parseString(printed()).getAsJsonObject().get("id").getAsString();
+
+        assertThat(ctl("delayed", "list", "--prefix", "plant/")).isZero();
+        assertThat(printed()).contains(id, "later");
+        assertThat(ctl("delayed", "cancel", id)).isZero();
+        assertThat(ctl("delayed", "show", id)).isEqualTo(4);
+    }
+
+    @Test
+    void mqttctlFailsUnlessWhatItWaitsForArrives() {
+        assertThat(ctl("publish", "plant/1", "x", "--wait", "receipt")).isZero();
+        gateway.devices.result = "refused";
+        assertThat(ctl("publish", "plant/1", "x", "--wait", "receipt")).isEqualTo(1);
+        assertThat(printed()).contains("result: refused (expected");
+        assertThat(ctl("publish", "plant/1", "x", "--wait", "answer", "--timeoutSeconds", "1"))
+                .isEqualTo(1);
+        assertThat(printed()).contains("id: plant.", "no answer came in 1 s");
+    }
+
+    @Test
+    void mqttctlSubscribesAClient() {
+        gateway.clients.connect("car/1", "ann");
+
+        assertThat(ctl("clients", "subscribe", "car/1", "$s/-15m/a/+", "--qos", "0"))
+                .isZero();
+        assertThat(gateway.devices.subscriptions).isEqualTo(Map.of("car/1 $s/-15m/a/+", Qos.AT_MOST_ONCE));
+        assertThat(ctl("clients", "unsubscribe", "car/1", "$s/-15m/a/+")).isZero();
+        assertThat(ctl("clients", "unsubscribe", "car/1", "$s/-15m/a/+")).isEqualTo(4);
+    }
+
+    @Test
+    void mqttctlKnowsForwardsByName(@TempDir Path folder) throws Exception {
+        String secret =
+                Files.writeString(folder.resolve("secret"), SECRET + "\n").toString();
+        directory.store(Forward.sessionOf("f").value(), SessionState.EMPTY);
+        gateway.devices.problem = "status 500";
+
+        assertThat(ctl("forwards", "save", "f", "http://127.0.0.1:1/", "a/#", "--secretFile", secret + "-none"))
+                .isEqualTo(64);
+        assertThat(ctl(
+                        "forwards",
+                        "save",
+                        "f",
+                        "http://127.0.0.1:1/",
+                        "a/#",
+                        "b,c",
+                        "--secretFile",
+                        secret,
+                        "--batchSize",
+                        "9"))
+                .isZero();
+        assertThat(gateway.devices.forwards.load().toCompletableFuture().join())
+                .singleElement()
+                .satisfies(saved -> {
+                    assertThat(saved.filters()).extracting(TopicFilter::value).containsExactly("a/#", "b,c");
+                    assertThat(saved.secret()).isEqualTo(SECRET);
+                    assertThat(saved.batchSize()).isEqualTo(9);
+                });
+        assertThat(ctl("status")).isZero();
+        assertThat(printed()).contains("mqttctl forwards list");
+        assertThat(ctl("forwards", "deadletters", "f")).isZero();
+        assertThat(printed()).contains("retry.9");
+        assertThat(ctl("forwards", "redeliver", "f", "retry.9")).isZero();
+        assertThat(gateway.redelivered).containsExactly("$share//forward/f a/9");
+        assertThat(ctl("forwards", "delete", "f")).isZero();
+        assertThat(ctl("forwards", "deadletters", "f")).isEqualTo(4);
+    }
+}

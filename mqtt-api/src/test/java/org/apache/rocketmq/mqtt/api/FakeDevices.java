@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.api;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.Delays;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
+import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
+import org.apache.rocketmq.mqtt.common.internal.Timetable;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps delayed messages, forwards and the subscriptions of operators in memory, and gives each receipt at once. */
+final class FakeDevices implements Delays, Receipts, Forwarding, ServerSubscriptions {
+
+    final FakeTimetable delayed = new FakeTimetable();
+    final StoredForwards forwards;
+    /** By client and filter, with a space between them. */
+    final Map<String, Qos> subscriptions = new ConcurrentHashMap<>();
+
+    /** Of all receipts. */
+    volatile String result = "acknowledged";
+    /** Of all forwards. */
+    volatile @Nullable String problem;
+
+    private final MessageStore store;
+    private final Map<String, List<String>> receipts = new ConcurrentHashMap<>();
+
+    FakeDevices(MessageStore store, Bookmarks bookmarks) {
+        this.store = store;
+        this.forwards = new StoredForwards(bookmarks);
+    }
+
+    ApiPorts.Devices ports() {
+        return new ApiPorts.Devices(
+                new DevicePorts(this, this, DevicePorts.NONE.replays()),
+                delayed,
+                new FakeTimetable(),
+                id -> CompletableFuture.completedStage(receipts.getOrDefault(id, List.of())),
+                forwards,
+                () -> this,
+                () -> this);
+    }
+
+    @Override
+    public CompletionStage<Void> add(Message message, String key, boolean mayBePublished) {
+        DelayedTopic topic = Objects.requireNonNull(DelayedTopic.parse(message.topic()));
+        Message later = new Message(topic.topic(), message.payload(), message.qos(), message.retain(), null);
+        long dueAt = topic.dueAtMillis(System.currentTimeMillis());
+        return delayed.add(
+                new Timetable.Entry(topic.topic().firstLevel() + '.' + key, key, "", dueAt, later, false),
+                Timetable.Quota.NONE);
+    }
+
+    @Override
+    public CompletionStage<Message> expect(Message message, String reference, String key) {
+        String id = message.topic().firstLevel() + '.' + key;
+        JsonObject receipt = new JsonObject();
+        Map.of(
+                        "id",
+                        id + "-1",
+                        "type",
+                        "receipt",
+                        "result",
+                        result,
+                        "reference",
+                        reference,
+                        "message",
+                        id,
+                        "topic",
+                        message.topic().value(),
+                        "time",
+                        "2030-01-31T08:00:00Z",
+                        "gateway",
+                        "one")
+                .forEach(receipt::addProperty);
+        receipts.put(id, List.of(receipt.toString()));
+        TopicName events = new TopicName("$SYS/brokers/one/clients/car/receipt");
+        return store.append(new Message(events, Payload.ofUtf8(receipt.toString()), Qos.AT_LEAST_ONCE, false, null))
+                .thenApply(stored -> message);
+    }
+
+    @Override
+    public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Void> reload() {
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<List<Status>> running() {
+        return forwards.load()
+                .thenApply(all -> all.stream()
+                        .map(each -> new Status(each.name(), each.version(), 7, 3, 0, problem))
+                        .toList());
+    }
+
+    @Override
+    public CompletionStage<Void> subscribe(ClientId client, TopicFilter filter, Qos qos, long expirySeconds) {
+        subscriptions.put(client.value() + ' ' + filter.value(), qos);
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public CompletionStage<Boolean> unsubscribe(ClientId client, TopicFilter filter, long expirySeconds) {
+        return CompletableFuture.completedStage(subscriptions.remove(client.value() + ' ' + filter.value()) != null);
+    }
+}
