@@ -329,6 +329,12 @@ public final class DeliveryChecker {
         return acknowledgements + arrivals;
     }
 
+    /** Second arrivals at any QoS. Also at QoS 1, a server without faults has no reason for one. */
+    synchronized long repeats() {
+        return paths().mapToLong(path -> path.counts.getOrDefault("duplicated", 0L))
+                .sum();
+    }
+
     public synchronized long unacknowledged() {
         return flows.stream().mapToLong(Flow::unacknowledged).sum();
     }
