@@ -433,7 +433,8 @@ class GatewayBeans {
                         stage::drain,
                         dataServer::forgetBroker,
                         () -> metadata.counts()
-                                .thenApply(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())),
+                                .thenCompose(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())
+                                        .ofClients(metadata.clients())),
                         new ApiPorts.Messages(
                                 messageStore,
                                 retainedStore,

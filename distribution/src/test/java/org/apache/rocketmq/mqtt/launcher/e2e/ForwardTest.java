@@ -85,6 +85,21 @@ final class ForwardTest extends DeviceFixture {
     }
 
     @Test
+    void aReceiverThatRefusesAllIsAProblemAndNoClient() {
+        statusOfBody = body -> 400;
+        save(first, "/events", first + "/#");
+        try (Device device = new Device(gateway)) {
+            device.publishNumbers(number -> first, 0, 3).join();
+        }
+
+        await().atMost(PATIENCE_SECONDS, TimeUnit.SECONDS).untilAsserted(() -> {
+            assertThat(get("/forwards/" + first).text("problem")).contains("refused the last 3");
+            assertThat(get("/overview").body().get("connected").getAsInt())
+                    .isEqualTo(get("/clients?state=connected").items().size());
+        });
+    }
+
+    @Test
     void aReceiverThatKnowsNoBatchesGetsSingleEvents() {
         statusOfBody = body -> body.startsWith("[") ? 400 : 200;
         save(first, "/events", first + "/#");

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -36,9 +37,6 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
 
     /** The clock of the caller may be ahead. */
     private static final Duration CLOCK_DIFFERENCE = Duration.ofMinutes(5);
-
-    /** Marks a session whose client has not connected yet. No broker has such a queue. */
-    private static final QueueName NEVER_CONNECTED = new QueueName("$never-connected");
 
     record PositionRequest(@Nullable String to) {}
 
@@ -99,7 +97,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
                 .collect(Collectors.toSet());
         for (QueueName queue : found.state().positions().keySet()) {
             boolean isReplay = replays.contains(queue);
-            if (queue.equals(NEVER_CONNECTED) || (isReplay && millis != TO_NOW)) {
+            if (queue.equals(ServerSubscriptions.NEVER_CONNECTED) || (isReplay && millis != TO_NOW)) {
                 continue;
             }
             // now is the end of the log, for all queues

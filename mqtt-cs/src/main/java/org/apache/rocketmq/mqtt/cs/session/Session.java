@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -139,9 +140,9 @@ final class Session {
                 () -> refuse("the metadata does not store the session"),
                 node.settings().metadataTimeout());
         if (owned.claimed().isPresent()) {
-            boolean isKnownToClient = !state.positions().containsKey(SubscriptionEditor.OF_UNKNOWN_CLIENT);
+            boolean isKnownToClient = !state.positions().containsKey(ServerSubscriptions.NEVER_CONNECTED);
             if (!isKnownToClient) {
-                QueueName mark = SubscriptionEditor.OF_UNKNOWN_CLIENT;
+                QueueName mark = ServerSubscriptions.NEVER_CONNECTED;
                 writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
             }
             Absence absence = new Absence(queues, ownership.owner());

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
-import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -32,11 +31,6 @@ import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
  * @param loop repeats requests to the metadata
  */
 public record SubscriptionEditor(NodeServices node, EventExecutor loop) implements ServerSubscriptions {
-    /**
-     * A session has a position in this queue until its client connects for the first time. Then it is told that no session
-     * is present: many clients subscribe only in that case.
-     */
-    static final QueueName OF_UNKNOWN_CLIENT = new QueueName("$never-connected");
 
     @Override
     public CompletionStage<Void> subscribe(ClientId client, TopicFilter filter, Qos qos, long expirySeconds) {
@@ -78,7 +72,9 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
             }
             SessionChange subscribed = new SessionChange.Subscribed(
                     filter, qos, SubscriptionState.queueOf(filter, queues()), from, state.optionsOf(filter));
-            return isNew ? List.of(subscribed, new SessionChange.Moved(OF_UNKNOWN_CLIENT, "", 0)) : List.of(subscribed);
+            return isNew
+                    ? List.of(subscribed, new SessionChange.Moved(ServerSubscriptions.NEVER_CONNECTED, "", 0))
+                    : List.of(subscribed);
         });
     }
 

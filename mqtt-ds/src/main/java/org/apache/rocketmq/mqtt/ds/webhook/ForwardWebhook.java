@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
@@ -28,9 +29,12 @@ public final class ForwardWebhook implements ForwardTarget {
 
     /** After so many requests, a receiver that has refused a size is offered more again. */
     private static final int REQUESTS_BEFORE_GROWTH = 100;
+    /** Single refusals are faults of their messages. */
+    private static final int REFUSALS_FOR_PROBLEM = 3;
 
     private final Forward forward;
     private final Webhook webhook;
+    private final AtomicInteger refusedInARow = new AtomicInteger();
 
     // owned by the one request
     private int perRequest;
@@ -82,10 +86,17 @@ public final class ForwardWebhook implements ForwardTarget {
     }
 
     private CompletionStage<Integer> post(List<Item> items, boolean isBatch, BooleanSupplier isWanted) {
-        return webhook.send(() -> MessageEvents.of(forward.name(), items, isBatch), isWanted);
+        return webhook.send(() -> MessageEvents.of(forward.name(), items, isBatch), isWanted)
+                .thenApply(status -> {
+                    if (Webhook.isAccepted(status)) {
+                        refusedInARow.set(0);
+                    }
+                    return status;
+                });
     }
 
-    private static Refused refusal(Item item, int status) {
+    private Refused refusal(Item item, int status) {
+        refusedInARow.incrementAndGet();
         return new Refused(item, "the receiver answered with status " + status);
     }
 
@@ -116,7 +127,10 @@ public final class ForwardWebhook implements ForwardTarget {
 
     @Override
     public @Nullable String problem() {
-        return webhook.problem();
+        String failure = webhook.problem();
+        return failure == null && refusedInARow.get() >= REFUSALS_FOR_PROBLEM
+                ? "it has refused the last " + refusedInARow + " messages"
+                : failure;
     }
 
     @Override
