@@ -8,12 +8,16 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -29,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Waiting;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
+import org.apache.rocketmq.mqtt.ds.replay.ReplaySettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
@@ -102,6 +107,11 @@ final class SeveralBrokersTest {
                 .until(() -> ends.of(slave.brokerAddr()) >= ends.of(dying.brokerAddr()));
         readFromSuggestedSlave(filter, from, server);
         long advised = meters.count("mqtt_slave_reads");
+        Replays replays = open.add(server.openReplays(new ReplaySettings(1, 100_000, 1 << 20)));
+        Replays.Replay replay =
+                Objects.requireNonNull(replays.open(filter, new ClientId("c"), ReplayPosition.since(0)));
+        List<String> replayed = new ArrayList<>();
+        replayUpTo("backlog 0", replay, replayed);
         dying.kill();
         append(server, atDying, "elsewhere").get(20, SECONDS);
         await().atMost(20, SECONDS).until(() -> {
@@ -113,10 +123,28 @@ final class SeveralBrokersTest {
                 .untilAsserted(() -> assertThat(back.payloads()).contains("stored", "once", "elsewhere"));
         assertThat(meters.count("mqtt_slave_reads")).isGreaterThan(advised);
         appendOnce(server, atDying, "once", "key-once", true).get(20, SECONDS); // found on the slave
+        replayUpTo("elsewhere", replay, replayed); // the slave may not know the topic yet
 
         dying.start();
         awaitStoredAtB(server, atDying, back);
         assertThat(back.payloads()).containsOnlyOnce("once");
+        append(server, atDying, "last").get(20, SECONDS);
+        replayUpTo("last", replay, replayed);
+        assertThat(replayed)
+                .filteredOn(payload -> payload.startsWith("backlog"))
+                .isEqualTo(IntStream.range(0, 200).mapToObj(i -> "backlog " + i).toList());
+        assertThat(replayed).containsOnlyOnce("stored", "once");
+    }
+
+    private static void replayUpTo(String last, Replays.Replay replay, List<String> payloads) throws Exception {
+        while (!payloads.contains(last)) {
+            replay.next()
+                    .toCompletableFuture()
+                    .get(60, SECONDS)
+                    .entries()
+                    .forEach(entry ->
+                            payloads.add(entry.message().message().payload().utf8()));
+        }
     }
 
     @Test

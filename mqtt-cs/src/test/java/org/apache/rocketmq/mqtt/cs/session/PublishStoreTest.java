@@ -326,6 +326,15 @@ final class PublishStoreTest {
     }
 
     @Test
+    void dropsSuchFiguresAlsoIfTheyAreDelayed() {
+        assertThat(isDone(append(publishes, message("c", "$delayed/1/$SYS/broker/uptime", "false", 1, true))))
+                .isTrue();
+
+        assertThat(fakes.meters.count("mqtt_discard", "reason", "false_figures"))
+                .isEqualTo(1);
+    }
+
+    @Test
     void treatsExceptionsOfTheStoreAsFailures() {
         PublishStore broken = new PublishStore(
                 fakes.ports().store(), new BrokenRetainedStore(), DevicePorts.NONE, fakes.stalls, fakes.meters, true);

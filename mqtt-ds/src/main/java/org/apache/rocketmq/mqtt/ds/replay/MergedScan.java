@@ -172,7 +172,8 @@ final class MergedScan {
         return queue.read(known)
                 .exceptionallyComposeAsync(
                         fault -> {
-                            if (history.isListed(queue.queue)
+                            if (!readsMaster() // a slave learns of a new topic only after a minute
+                                    || history.isListed(queue.queue)
                                     || !GatewayException.of(fault).isRemoteRefusal()) {
                                 return CompletableFuture.failedStage(fault);
                             }

@@ -35,7 +35,10 @@ final class AllowedRate {
         } else if (rate.equals("*")) {
             intervalNanos = 0;
         } else {
-            LOG.warn("webhookUrl: {}: {} (expected: a positive number or *); it is ignored", HEADER, rate);
+            LOG.warn(
+                    "a receiver of events answers with {}: {} (expected: a positive number or *); it is ignored",
+                    HEADER,
+                    rate);
         }
     }
 

@@ -30,8 +30,7 @@ final class WebhookAddress {
             if (!isAllowed(address)) {
                 throw new GatewayException(
                         Category.RETRY,
-                        "webhookUrl: " + host + " has the address " + address.getHostAddress()
-                                + " (expected: no link-local address)");
+                        host + " has the address " + address.getHostAddress() + " (expected: no link-local address)");
             }
         } catch (UnknownHostException e) {
             LOG.debug("only a proxy may know {}; without one, the request fails", host, e);

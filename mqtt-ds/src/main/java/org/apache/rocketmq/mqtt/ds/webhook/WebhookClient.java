@@ -92,15 +92,18 @@ final class WebhookClient implements AutoCloseable {
                 isPermitted = true;
             } else {
                 String answer = fault == null ? "status " + response.statusCode() : describe(fault);
-                String problem = "webhookUrl: the answer to OPTIONS was " + answer + " (expected: the header "
-                        + ALLOWED_ORIGIN + " with " + ORIGIN + " or *)";
+                String problem = "the answer to OPTIONS was " + answer + " (expected: the header " + ALLOWED_ORIGIN
+                        + " with " + ORIGIN + " or *)";
                 boolean isForOthers = fault == null
                         && response.headers().firstValue(ALLOWED_ORIGIN).isPresent();
                 if (isForOthers || settings.requiresPermission()) {
                     throw new GatewayException(Category.RETRY, problem);
                 }
                 if (log.isDue(settings)) {
-                    LOG.info("{}; events are sent all the same, because webhookRequirePermission=false", problem);
+                    LOG.info(
+                            "{}: {}; events are sent all the same, because no permission is required",
+                            settings,
+                            problem);
                 }
             }
             return null;
