@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,8 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Page;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Selection;
+import org.apache.rocketmq.mqtt.common.internal.TimetableLanes.Lane;
+import org.apache.rocketmq.mqtt.common.internal.TimetableLanes.Turn;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -108,6 +111,7 @@ public final class TimetableWorker implements Duty {
     private final class Run {
         private final BooleanSupplier sure;
         private final Set<String> inProgress = new HashSet<>();
+        private final TimetableLanes lanes = new TimetableLanes();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private long unitsInProgress;
 
@@ -197,39 +201,63 @@ public final class TimetableWorker implements Duty {
         }
 
         private void start(List<Entry> entries) {
-            List<Entry> added = new ArrayList<>(entries.size());
             for (Entry entry : entries) {
                 if (inProgress.add(entry.id())) {
                     unitsInProgress += entry.units();
-                    added.add(entry);
+                    lanes.add(entry);
                 }
             }
-            attempt(added, 0);
+            startBatches();
         }
 
-        /** Those that fail are repeated together, so that they keep their order. */
-        private void attempt(List<Entry> entries, int failures) {
-            if (entries.isEmpty() || (failures > 0 && isOver)) {
-                entries.forEach(this::forget);
+        /** Starts them together, in the order of the timetable. */
+        private void startBatches() {
+            IdentityHashMap<Lane, List<Turn>> batches = new IdentityHashMap<>();
+            lanes.takeReady().forEach(lane -> batches.put(lane, lane.takeBatch()));
+            List<Turn> turns = batches.values().stream()
+                    .flatMap(List::stream)
+                    .sorted(Comparator.comparingLong(Turn::number))
+                    .toList();
+            if (turns.isEmpty() || isOver) { // they are marked, so the next node finds them
+                turns.forEach(turn -> forget(turn.entry()));
+                batches.keySet().forEach(this::release);
                 return;
             }
-            List<CompletionStage<Void>> results = work.start(entries, sure);
-            List<CompletableFuture<Boolean>> done = new ArrayList<>(entries.size());
-            for (int i = 0; i < entries.size(); i++) {
-                Entry entry = entries.get(i);
-                done.add(results.get(i)
-                        .handle((nothing, fault) -> isDone(entry, fault))
-                        .toCompletableFuture());
+            List<CompletionStage<Void>> results =
+                    work.start(turns.stream().map(Turn::entry).toList(), sure);
+            IdentityHashMap<Turn, CompletableFuture<Boolean>> done = new IdentityHashMap<>();
+            for (int i = 0; i < turns.size(); i++) {
+                Entry entry = turns.get(i).entry();
+                done.put(
+                        turns.get(i),
+                        results.get(i)
+                                .handle((nothing, fault) -> isDone(entry, fault))
+                                .toCompletableFuture());
             }
-            CompletionStage<Void> unused = Stages.all(done).thenRun(() -> {
-                List<Entry> failed = IntStream.range(0, entries.size())
-                        .filter(i -> !done.get(i).join())
-                        .mapToObj(i -> entries.get(i).perhapsDone())
-                        .toList();
-                if (!failed.isEmpty()) {
-                    scheduler.after(RETRIES.pauseMillis(failures), () -> attempt(failed, failures + 1));
-                }
-            });
+            batches.forEach((lane, batch) ->
+                    awaitBatch(lane, batch, batch.stream().map(done::get).toList()));
+        }
+
+        private void awaitBatch(Lane lane, List<Turn> batch, List<CompletableFuture<Boolean>> done) {
+            CompletionStage<Void> unused = Stages.all(done)
+                    .thenRunAsync(
+                            () -> {
+                                lane.ended(IntStream.range(0, batch.size())
+                                        .filter(i -> !done.get(i).join())
+                                        .mapToObj(batch::get)
+                                        .toList());
+                                if (lane.failures() == 0) {
+                                    release(lane);
+                                } else {
+                                    scheduler.after(RETRIES.pauseMillis(lane.failures() - 1), () -> release(lane));
+                                }
+                            },
+                            owner);
+        }
+
+        private void release(Lane lane) {
+            lanes.release(lane);
+            owner.execute(this::startBatches);
         }
 
         /** Any thread. */

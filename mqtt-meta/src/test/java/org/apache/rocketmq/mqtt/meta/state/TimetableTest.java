@@ -55,6 +55,10 @@ final class TimetableTest extends StateTestBase {
         return writer.apply("n1", new Command.AddTimed(NAME, entry, quota));
     }
 
+    private void addToOneTopic(String id, String owner, long dueAt) {
+        add(new Timetable.Entry(id, "", owner, dueAt, entry("same", "", 0, 1).message(), false), Timetable.Quota.NONE);
+    }
+
     private void add(String id, long dueAt) {
         assertThat(add(entry(id, "", dueAt, 1), Timetable.Quota.NONE)).isEqualTo(Result.DONE);
     }
@@ -161,14 +165,14 @@ final class TimetableTest extends StateTestBase {
     }
 
     @Test
-    void theWorkerRepeatsFailuresInOrderAndDropsRefusals() {
+    void theWorkerRepeatsFailuresAndDropsRefusals() {
         List.of("a", "b", "c", "d").forEach(id -> add(id, 1));
         add("later", Long.MAX_VALUE / 2);
         startWorker();
         assertThat(started).containsExactly("a", "b", "c", "d");
 
-        end("c", Category.RETRY);
         end("a", Category.RETRY);
+        end("c", Category.RETRY);
         end("b", Category.REFUSED);
         end("d", null);
         runTasks();
@@ -176,6 +180,25 @@ final class TimetableTest extends StateTestBase {
         assertThat(started).containsExactly("a", "b", "c", "d", "a again", "c again");
         assertThat(ids(Timetable.Selection.BEGUN)).containsExactly("a", "c");
         assertThat(meters.count("mqtt_discard", "reason", "timetable_refused")).isEqualTo(1);
+    }
+
+    @Test
+    void aTopicKeepsItsOrderWhileTheStoreFails() {
+        addToOneTopic("on", "c", 1);
+        addToOneTopic("dim", "c", 1_000);
+        startWorker();
+        addToOneTopic("off", "d", 2_000);
+        add("elsewhere", 3_000);
+        runTasks();
+        end("dim", Category.RETRY);
+        end("on", Category.RETRY);
+        runTasks();
+        assertThat(started).containsExactly("on", "dim", "elsewhere", "on again", "dim again");
+
+        end("on", null);
+        end("dim", null);
+        runTasks();
+        assertThat(started).hasSize(6).endsWith("off");
     }
 
     @Test
