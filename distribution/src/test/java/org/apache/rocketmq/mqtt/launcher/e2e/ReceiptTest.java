@@ -109,13 +109,24 @@ final class ReceiptTest extends DeviceFixture {
                 Device member = new Device(gateway).subscribe("$share/g/" + first)) {
             member.publish(first, "to all", "mqttReceipt", "r");
 
-            assertThat(one.nextText()).endsWith("to all");
+            assertThat(one.next().getUserProperties().asList()).isEmpty();
             String id = JsonParser.parseString(Device.payloadOf(events.next()))
                     .getAsJsonObject()
                     .get("message")
                     .getAsString();
             assertThat(results(id, 2)).containsExactly("acknowledged", "acknowledged");
             assertThat(get("/messages/" + id).status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aRetainedMessageKeepsNoRequest() throws Exception {
+        String id = done("POST", "/publish?receipt=r&retain=true&topic=" + first, "x")
+                .text("id");
+
+        assertThat(results(id, 1)).containsExactly("undelivered no_receiver");
+        try (Device late = new Device(gateway).subscribe(first)) {
+            assertThat(late.next().getUserProperties().asList()).isEmpty();
         }
     }
 

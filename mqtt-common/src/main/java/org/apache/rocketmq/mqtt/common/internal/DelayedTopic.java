@@ -17,7 +17,7 @@ public record DelayedTopic(long time, TopicName topic) {
     /** 497 days. */
     public static final long LONGEST_SECONDS = 42_949_669;
 
-    private static final Pattern SYNTAX = Pattern.compile("\\$delayed/([0-9]{1,12})/(.+)", Pattern.DOTALL);
+    private static final Pattern SYNTAX = Pattern.compile("\\$delayed/([0-9]{1,18})/(.+)", Pattern.DOTALL);
 
     public static boolean isOne(TopicName topic) {
         return topic.isReserved() && topic.value().startsWith(PREFIX);

@@ -233,7 +233,7 @@ public final class PublishStore {
     /** Returns the message to store, with its revision. */
     private CompletionStage<Message> retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
         long nowMillis = System.currentTimeMillis();
-        return invoke(() -> retained.put(message, origin))
+        return invoke(() -> retained.put(ReceiptRequest.removeFrom(message), origin))
                 .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
                 .exceptionallyCompose(fault -> message.qos() == Qos.AT_MOST_ONCE
                                 && GatewayException.of(fault).category() == Category.REFUSED
@@ -256,7 +256,8 @@ public final class PublishStore {
      * older message, and so none of the client's next connection.
      */
     private CompletionStage<Message> retainByTime(Message message, long atMillis) {
-        return invoke(() -> retained.put(message, new Origin.Backend(atMillis))).thenApply(none -> message);
+        return invoke(() -> retained.put(ReceiptRequest.removeFrom(message), new Origin.Backend(atMillis)))
+                .thenApply(none -> message);
     }
 
     /** Returns what to store although it could not be retained; null if nothing. */

@@ -26,6 +26,16 @@ public record ReceiptRequest(String messageId, String reference) {
         return null;
     }
 
+    /** The message as its receivers get it. */
+    public static Message removeFrom(Message message) {
+        PublishProperties properties = message.properties();
+        return referenceIn(properties) == null
+                ? message
+                : message.with(properties.withUserProperties(properties.userProperties().stream()
+                        .filter(each -> !each.name().equals(PROPERTY))
+                        .toList()));
+    }
+
     /** The reference for a value of {@link #PROPERTY}; null if it does not ask for receipts. */
     public static @Nullable String referenceOf(@Nullable String value) {
         if (value == null || value.isBlank() || value.equalsIgnoreCase("false")) {

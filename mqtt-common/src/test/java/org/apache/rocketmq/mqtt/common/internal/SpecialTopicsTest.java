@@ -19,6 +19,7 @@ final class SpecialTopicsTest {
         "$delayed/-1/a, expected: $delayed/SECONDS/TOPIC",
         "$delayed/1.5/a, expected: $delayed/SECONDS/TOPIC",
         "$delayed/42949670/a, at most 42949669",
+        "$delayed/1900000000000/a, a Unix time in seconds",
         "$delayed/1/$delayed/1/a, cannot be delayed",
         "$delayed/1/$SYS/uploadToken, a JWT"
     })

@@ -83,8 +83,9 @@ public final class ReceiptDesk implements Receipts {
     }
 
     private Message withRequest(Message message, String reference, String key) {
-        return message.with(
-                message.properties().withReceipt(new ReceiptRequest(ids.apply(message.topic(), key), reference)));
+        Message plain = ReceiptRequest.removeFrom(message);
+        return plain.with(
+                plain.properties().withReceipt(new ReceiptRequest(ids.apply(message.topic(), key), reference)));
     }
 
     /**
