@@ -2,9 +2,10 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,8 +15,8 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Page;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Selection;
-import org.apache.rocketmq.mqtt.common.internal.TimetableLanes.Lane;
-import org.apache.rocketmq.mqtt.common.internal.TimetableLanes.Turn;
+import org.apache.rocketmq.mqtt.common.internal.TimetableOrder.Batch;
+import org.apache.rocketmq.mqtt.common.internal.TimetableOrder.Turn;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -111,7 +112,7 @@ public final class TimetableWorker implements Duty {
     private final class Run {
         private final BooleanSupplier sure;
         private final Set<String> inProgress = new HashSet<>();
-        private final TimetableLanes lanes = new TimetableLanes();
+        private final TimetableOrder order = new TimetableOrder();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private long unitsInProgress;
 
@@ -121,6 +122,7 @@ public final class TimetableWorker implements Duty {
         private @Nullable String recoveredTo;
         private boolean isLooking;
         private boolean mustLookAgain;
+        private boolean isStartScheduled;
         private boolean isOver;
 
         /** Only the latest timer counts. */
@@ -204,60 +206,78 @@ public final class TimetableWorker implements Duty {
             for (Entry entry : entries) {
                 if (inProgress.add(entry.id())) {
                     unitsInProgress += entry.units();
-                    lanes.add(entry);
+                    order.add(entry);
                 }
             }
             startBatches();
         }
 
+        /** Many batches end at the same time; one search for the next ones serves them all. */
+        private void startBatchesSoon() {
+            if (!isStartScheduled) {
+                isStartScheduled = true;
+                owner.execute(() -> {
+                    isStartScheduled = false;
+                    startBatches();
+                });
+            }
+        }
+
         /** Starts them together, in the order of the timetable. */
         private void startBatches() {
-            IdentityHashMap<Lane, List<Turn>> batches = new IdentityHashMap<>();
-            lanes.takeReady().forEach(lane -> batches.put(lane, lane.takeBatch()));
-            List<Turn> turns = batches.values().stream()
-                    .flatMap(List::stream)
-                    .sorted(Comparator.comparingLong(Turn::number))
-                    .toList();
-            if (turns.isEmpty() || isOver) { // they are marked, so the next node finds them
-                turns.forEach(turn -> forget(turn.entry()));
-                batches.keySet().forEach(this::release);
+            if (isOver) { // they are marked, so the next node finds them
+                order.clear().forEach(this::forget);
                 return;
             }
-            List<CompletionStage<Void>> results =
-                    work.start(turns.stream().map(Turn::entry).toList(), sure);
-            IdentityHashMap<Turn, CompletableFuture<Boolean>> done = new IdentityHashMap<>();
-            for (int i = 0; i < turns.size(); i++) {
-                Entry entry = turns.get(i).entry();
+            List<Batch> batches = order.takeBatches();
+            if (batches.isEmpty()) {
+                return;
+            }
+            List<Entry> entries = batches.stream()
+                    .flatMap(batch -> batch.turns.stream())
+                    .sorted(Comparator.comparingLong(Turn::number))
+                    .map(Turn::entry)
+                    .toList();
+            List<CompletionStage<Void>> results = work.start(entries, sure);
+            Map<String, CompletableFuture<Boolean>> done = new HashMap<>();
+            for (int i = 0; i < entries.size(); i++) {
+                Entry entry = entries.get(i);
                 done.put(
-                        turns.get(i),
+                        entry.id(),
                         results.get(i)
                                 .handle((nothing, fault) -> isDone(entry, fault))
                                 .toCompletableFuture());
             }
-            batches.forEach((lane, batch) ->
-                    awaitBatch(lane, batch, batch.stream().map(done::get).toList()));
+            batches.forEach(batch -> awaitBatch(
+                    batch,
+                    batch.turns.stream()
+                            .map(turn -> done.get(turn.entry().id()))
+                            .toList()));
         }
 
-        private void awaitBatch(Lane lane, List<Turn> batch, List<CompletableFuture<Boolean>> done) {
+        private void awaitBatch(Batch batch, List<CompletableFuture<Boolean>> done) {
             CompletionStage<Void> unused = Stages.all(done)
                     .thenRunAsync(
-                            () -> {
-                                lane.ended(IntStream.range(0, batch.size())
-                                        .filter(i -> !done.get(i).join())
-                                        .mapToObj(batch::get)
-                                        .toList());
-                                if (lane.failures() == 0) {
-                                    release(lane);
-                                } else {
-                                    scheduler.after(RETRIES.pauseMillis(lane.failures() - 1), () -> release(lane));
-                                }
-                            },
+                            () -> ended(
+                                    batch,
+                                    IntStream.range(0, done.size())
+                                            .filter(i -> !done.get(i).join())
+                                            .mapToObj(batch.turns::get)
+                                            .toList()),
                             owner);
         }
 
-        private void release(Lane lane) {
-            lanes.release(lane);
-            owner.execute(this::startBatches);
+        private void ended(Batch batch, List<Turn> failed) {
+            int failures = order.ended(batch, failed);
+            if (failures == 0) {
+                order.release(batch);
+            } else {
+                scheduler.after(RETRIES.pauseMillis(failures - 1), () -> {
+                    order.release(batch);
+                    startBatchesSoon();
+                });
+            }
+            startBatchesSoon();
         }
 
         /** Any thread. */

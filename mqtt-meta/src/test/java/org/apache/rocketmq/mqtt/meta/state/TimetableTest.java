@@ -56,7 +56,11 @@ final class TimetableTest extends StateTestBase {
     }
 
     private void addToOneTopic(String id, String owner, long dueAt) {
-        add(new Timetable.Entry(id, "", owner, dueAt, entry("same", "", 0, 1).message(), false), Timetable.Quota.NONE);
+        addTo("same", id, owner, dueAt);
+    }
+
+    private void addTo(String topic, String id, String owner, long dueAt) {
+        add(new Timetable.Entry(id, "", owner, dueAt, entry(topic, "", 0, 1).message(), false), Timetable.Quota.NONE);
     }
 
     private void add(String id, long dueAt) {
@@ -199,6 +203,37 @@ final class TimetableTest extends StateTestBase {
         end("dim", null);
         runTasks();
         assertThat(started).hasSize(6).endsWith("off");
+    }
+
+    @Test
+    void aPublisherKeepsItsOrderAcrossTopics() {
+        addTo("x", "1", "c", 1);
+        addTo("y", "2", "c", 1);
+        addTo("far", "waits", "", Long.MAX_VALUE / 2); // so that the worker looks again
+        startWorker();
+        addTo("x", "3", "c", 2);
+        addTo("y", "4", "c", 2);
+        addTo("z", "5", "c", 2);
+        runTasks();
+        end("2", null);
+        runTasks();
+        end("1", null);
+        runTasks();
+
+        assertThat(started).containsExactly("1", "2", "3", "4", "5");
+    }
+
+    @Test
+    void aPublisherWaitsForAnothersMessageButNotForATopicThatFails() {
+        addTo("x", "other", "d", 1);
+        addTo("x", "1", "c", 1_000);
+        addTo("y", "2", "c", 1_000);
+        startWorker();
+        assertThat(started).containsExactly("other");
+
+        end("other", Category.RETRY);
+        runTasks();
+        assertThat(started).containsExactlyInAnyOrder("other", "other again", "2");
     }
 
     @Test
