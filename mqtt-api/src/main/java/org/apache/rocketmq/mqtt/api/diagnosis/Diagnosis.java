@@ -138,8 +138,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     }
 
     private static boolean matches(TopicFilter filter, Message message) {
-        ReplayFilter replay = ReplayFilter.of(filter);
-        TopicFilter topics = replay == null ? filter.withoutGroup() : replay.topics();
+        TopicFilter topics = ReplayFilter.topicsOf(filter);
         return topics != null && topics.matches(message.topic());
     }
 

@@ -128,8 +128,7 @@ public final class Recording {
         if (!filter.startsWith("$")) {
             return filter;
         }
-        ReplayFilter replay = ReplayFilter.of(new TopicFilter(filter));
-        TopicFilter topics = replay == null ? new TopicFilter(filter).withoutGroup() : replay.topics();
+        TopicFilter topics = ReplayFilter.topicsOf(new TopicFilter(filter));
         return topics == null ? "" : topics.value();
     }
 

@@ -144,15 +144,10 @@ public record ClientResource(
                             Progress.of(found.map(Found::state).orElse(SessionState.EMPTY)))
                     : operations.progress.ask(gateway, new Ids(List.of(client.value())));
             return progress.thenApply(session -> session.subscriptions().stream()
-                    .flatMap(each -> Stream.ofNullable(topicsOf(new TopicFilter(each.filter()))))
+                    .flatMap(each -> Stream.ofNullable(ReplayFilter.topicsOf(new TopicFilter(each.filter()))))
                     .distinct()
                     .toList());
         });
-    }
-
-    private static @Nullable TopicFilter topicsOf(TopicFilter subscribed) {
-        ReplayFilter replay = ReplayFilter.of(subscribed);
-        return replay == null ? subscribed.withoutGroup() : replay.topics();
     }
 
     /** Without the number of dead letters. */

@@ -89,9 +89,8 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
         if (fault != null) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, name + ": " + fault);
         }
-        ReplayFilter replay = ReplayFilter.of(filter);
         String expected = exceededLimits(
-                (replay == null ? Objects.requireNonNull(filter.withoutGroup()) : replay.topics()).value());
+                Objects.requireNonNull(ReplayFilter.topicsOf(filter)).value());
         if (expected != null) {
             throw ApiException.invalidText(name, text, expected);
         }

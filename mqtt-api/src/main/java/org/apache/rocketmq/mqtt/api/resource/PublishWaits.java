@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.api.resource;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -81,14 +80,12 @@ public record PublishWaits(
         CompletionStage<List<String>> earlier =
                 key == null ? CompletableFuture.completedStage(List.of()) : receipts.apply(id);
         return earlier.thenCompose(found -> found.isEmpty()
-                ? waits.await(RECEIPTS, each -> textOf(each).contains(named), planned.start(), timeout)
-                        .thenApply(outcome ->
-                                withReceipt(outcome.cause(), outcome.message().map(PublishWaits::textOf)))
+                ? waits.await(RECEIPTS, each -> each.payload().utf8().contains(named), planned.start(), timeout)
+                        .thenApply(outcome -> withReceipt(
+                                outcome.cause(),
+                                outcome.message()
+                                        .map(receipt -> receipt.payload().utf8())))
                 : planned.start().get().thenApply(same -> withReceipt(same, Optional.of(found.get(found.size() - 1)))));
-    }
-
-    private static String textOf(Message message) {
-        return new String(message.payload().bytes(), StandardCharsets.UTF_8);
     }
 
     private static Response withReceipt(Published published, Optional<String> receipt) {

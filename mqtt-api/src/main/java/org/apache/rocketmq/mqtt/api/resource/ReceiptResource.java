@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.api.resource;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +48,7 @@ public record ReceiptResource(Timetable timetable, Function<String, CompletionSt
     }
 
     private static Awaited awaited(Entry entry) {
-        JsonObject receipt = parse(new String(entry.message().payload().bytes(), StandardCharsets.UTF_8));
+        JsonObject receipt = parse(entry.message().payload().utf8());
         return new Awaited(
                 receipt.get("message").getAsString(),
                 receipt.get("reference").getAsString(),

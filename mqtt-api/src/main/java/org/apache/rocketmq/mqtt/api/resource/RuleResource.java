@@ -150,8 +150,7 @@ public final class RuleResource {
 
     /** The rules see a shared subscription without its group, and a replay without its start. */
     private static TopicFilter filterOf(String text) {
-        ReplayFilter replay = ReplayFilter.of(new TopicFilter(text));
-        TopicFilter topics = replay == null ? new TopicFilter(text).withoutGroup() : replay.topics();
+        TopicFilter topics = ReplayFilter.topicsOf(new TopicFilter(text));
         if (topics == null) {
             throw new IllegalArgumentException(text + " (expected: $share/NAME/FILTER)");
         }

@@ -71,6 +71,12 @@ public record ReplayFilter(TopicFilter topics, @Nullable String from, boolean ha
         }
     }
 
+    /** A subscribed filter without the prefix of a replay or of a group; null if a group lacks a part. */
+    public static @Nullable TopicFilter topicsOf(TopicFilter subscribed) {
+        ReplayFilter replay = of(subscribed);
+        return replay == null ? subscribed.withoutGroup() : replay.topics;
+    }
+
     /** The text for {@link ReplayPosition#parse}. */
     public String start(@Nullable String offset) {
         return from != null ? from : Objects.requireNonNullElse(offset, ReplayPosition.LATEST);

@@ -60,7 +60,7 @@ final class SubscribeChecks {
      */
     Verdict check(ConnectedClient client, Subscription requested, OrderBy order, @Nullable String offset) {
         TopicFilter filter = requested.filter();
-        TopicFilter topics = topicsOf(filter);
+        TopicFilter topics = ReplayFilter.topicsOf(filter);
         String fault = SpecialTopics.faultOfSubscription(filter, offset);
         if (fault != null || topics == null) {
             return new Verdict(
@@ -89,12 +89,6 @@ final class SubscribeChecks {
         return isReplayDenied(client, filter, topics, requested.qos())
                 ? new Verdict(ReasonCode.NOT_AUTHORIZED, "no access rule allows this replay (expected: allow replay)")
                 : Verdict.ALLOWED;
-    }
-
-    /** Without the prefix of a group or replay; null if a part is missing. */
-    private static @Nullable TopicFilter topicsOf(TopicFilter filter) {
-        ReplayFilter replay = ReplayFilter.of(filter);
-        return replay == null ? filter.withoutGroup() : replay.topics();
     }
 
     private boolean isReplayDenied(ConnectedClient client, TopicFilter filter, TopicFilter topics, Qos qos) {
@@ -140,7 +134,7 @@ final class SubscribeChecks {
     Set<TopicFilter> findForbidden(ConnectedClient client, Map<TopicFilter, Qos> subscriptions) {
         Set<TopicFilter> forbidden = new HashSet<>(0);
         subscriptions.forEach((filter, qos) -> {
-            TopicFilter topics = topicsOf(filter);
+            TopicFilter topics = ReplayFilter.topicsOf(filter);
             if (topics == null
                     || SpecialTopics.faultOfSubscription(filter, null)
                             != null // earlier builds have stored such filters

@@ -134,7 +134,7 @@ final class MessageEvents {
 
     /** Null if it is not UTF-8. */
     private static @Nullable String textOf(Payload payload) {
-        String text = new String(payload.bytes(), StandardCharsets.UTF_8);
+        String text = payload.utf8();
         return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), payload.bytes()) ? text : null;
     }
 
