@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.load.Latencies;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that each delayed message is published once and at its time, unless it is cancelled. Times are those of {@link
  * System#nanoTime()}. Safe for any thread; it keeps each message.
  */
-final class DelayedChecker implements FeatureChecker {
+final class DelayedChecker extends FeatureChecker {
     static final String MISSING = "acknowledged messages missing";
     static final String EARLY = "messages published before their time";
     static final String LATE = "messages published much too late without a fault";
@@ -70,8 +69,6 @@ final class DelayedChecker implements FeatureChecker {
     private final Faults faults;
     private final Map<Long, Message> messages = new LinkedHashMap<>();
     private final List<Finding> unknown = new ArrayList<>();
-    private final Map<String, Long> counts = new TreeMap<>();
-    private long progress;
 
     DelayedChecker(Faults faults) {
         this.faults = faults;
@@ -114,16 +111,6 @@ final class DelayedChecker implements FeatureChecker {
 
     private Message message(long number) {
         return Objects.requireNonNull(messages.get(number));
-    }
-
-    private void count(String name) {
-        counts.merge(name, 1L, Long::sum);
-        progress++;
-    }
-
-    @Override
-    public synchronized long progress() {
-        return progress;
     }
 
     @Override
@@ -169,11 +156,6 @@ final class DelayedChecker implements FeatureChecker {
                 .filter(this::isTimed)
                 .forEach(one -> lateness.record(one.arrivedAt - one.sent - one.delay));
         return lateness;
-    }
-
-    @Override
-    public synchronized Map<String, Long> counts() {
-        return new TreeMap<>(counts);
     }
 
     @Override

@@ -7,28 +7,44 @@ import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 
 /** Judges the history of one feature. Safe for any thread. */
-interface FeatureChecker {
+abstract class FeatureChecker {
+    private final Map<String, Long> counts = new TreeMap<>();
+    private long progress;
+
+    final synchronized void count(String name) {
+        counts.merge(name, 1L, Long::sum);
+        progressed();
+    }
+
+    final synchronized void progressed() {
+        progress++;
+    }
+
     /** Changes with each acknowledgement and each arrival. */
-    long progress();
+    final synchronized long progress() {
+        return progress;
+    }
 
     /** Whether all messages are acknowledged, and all has arrived that must arrive. */
-    boolean isComplete();
+    abstract boolean isComplete();
 
     /** Only when no more messages are on their way. */
-    List<Finding> findings();
+    abstract List<Finding> findings();
 
     /** For the report. */
-    Map<String, Long> counts();
+    final synchronized Map<String, Long> counts() {
+        return new TreeMap<>(counts);
+    }
 
     /** Names of the counts that must not be 0, or else the run proves nothing. */
-    List<String> needed();
+    abstract List<String> needed();
 
     /** Adds the counts and all faults, under the conditions of {@link #findings()}. */
-    default void describe(String feature, Report report) {
-        Map<String, Long> counts = counts();
-        counts.forEach((name, count) -> report.put(feature, name, count));
+    final void describe(String feature, Report report) {
+        Map<String, Long> all = counts();
+        all.forEach((name, count) -> report.put(feature, name, count));
         needed().stream()
-                .filter(name -> counts.getOrDefault(name, 0L) == 0)
+                .filter(name -> all.getOrDefault(name, 0L) == 0)
                 .forEach(name -> report.fault(feature + ": nothing was checked, since " + name + " is 0"));
         Map<String, Integer> kinds = new TreeMap<>();
         findings().forEach(one -> kinds.merge(one.what(), 1, Integer::sum));

@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks that each acknowledged command gets its receipt, and none a false one. Safe for any thread; it keeps each command. */
-final class ReceiptChecker implements FeatureChecker {
+final class ReceiptChecker extends FeatureChecker {
     static final String MISSING = "acknowledged commands without a receipt";
     static final String LACKING = "acknowledged commands with receipts, but not with the one that is due";
     static final String FALSE = "receipts 'acknowledged' for a command that the device did not have";
@@ -70,8 +69,6 @@ final class ReceiptChecker implements FeatureChecker {
 
     private final Map<String, Command> commands = new LinkedHashMap<>();
     private final List<Finding> findings = new ArrayList<>();
-    private final Map<String, Long> counts = new TreeMap<>();
-    private long progress;
 
     synchronized void sent(String reference, Device device, long now) {
         commands.put(reference, new Command(device, now));
@@ -92,7 +89,7 @@ final class ReceiptChecker implements FeatureChecker {
             return false;
         }
         command.delivered = true;
-        progress++;
+        progressed();
         return true;
     }
 
@@ -117,16 +114,6 @@ final class ReceiptChecker implements FeatureChecker {
         }
     }
 
-    private void count(String name) {
-        counts.merge(name, 1L, Long::sum);
-        progress++;
-    }
-
-    @Override
-    public synchronized long progress() {
-        return progress;
-    }
-
     @Override
     public synchronized boolean isComplete() {
         return commands.values().stream().noneMatch(Command::isOpen);
@@ -142,11 +129,6 @@ final class ReceiptChecker implements FeatureChecker {
             }
         });
         return all;
-    }
-
-    @Override
-    public synchronized Map<String, Long> counts() {
-        return new TreeMap<>(counts);
     }
 
     @Override

@@ -5,8 +5,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,7 +15,7 @@ import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
  * Checks that replays have each acknowledged message once, and in the order of its flow. Safe for any thread; it keeps
  * each message's stamp, and a bit for each delivery.
  */
-final class ReplayChecker implements FeatureChecker {
+final class ReplayChecker extends FeatureChecker {
     static final String GAP = "acknowledged messages missing";
     static final String REPEAT = "messages delivered twice";
     static final String REORDER = "messages delivered after a later one of their topic";
@@ -54,8 +52,7 @@ final class ReplayChecker implements FeatureChecker {
     private final List<Reader> readers = new ArrayList<>();
     private final List<Repeat> repeats = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
-    private final Map<String, Long> counts = new TreeMap<>();
-    private long progress;
+
     private long unanswered;
 
     /**
@@ -84,11 +81,6 @@ final class ReplayChecker implements FeatureChecker {
     synchronized void refused() {
         unanswered--;
         count("refused");
-    }
-
-    private void count(String name) {
-        counts.merge(name, 1L, Long::sum);
-        progress++;
     }
 
     /** A client begins a replay of all flows from their beginning. */
@@ -176,11 +168,6 @@ final class ReplayChecker implements FeatureChecker {
     }
 
     @Override
-    public synchronized long progress() {
-        return progress;
-    }
-
-    @Override
     public synchronized boolean isComplete() {
         return unanswered == 0 && readers.stream().allMatch(Reader::hasAll);
     }
@@ -193,11 +180,6 @@ final class ReplayChecker implements FeatureChecker {
                 .forEach(one -> all.add(finding(REPEAT, one.reader, one.message)));
         readers.forEach(reader -> reader.missing().forEach(message -> all.add(finding(GAP, reader.name, message))));
         return all;
-    }
-
-    @Override
-    public synchronized Map<String, Long> counts() {
-        return new TreeMap<>(counts);
     }
 
     @Override
