@@ -41,7 +41,7 @@ final class DeviceKeys {
 
     static final Key<Integer> MAX_AWAITED_RECEIPTS = DEVICES.key(
                     "maxAwaitedReceipts", "1000000", Syntax.number(0, 100_000_000))
-            .describe("Messages whose receipt is awaited; one MQTT client may use a tenth.");
+            .describe("Messages that wait for a receipt; a tenth of them may come from one MQTT client.");
 
     static final Key<Duration> RECEIPT_TIMEOUT = DEVICES.key(
                     "receiptTimeoutSeconds", "3600", Syntax.seconds(3, 31_622_400))

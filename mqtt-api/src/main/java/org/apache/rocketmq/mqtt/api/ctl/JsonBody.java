@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.common.file.FileText;
  */
 final class JsonBody {
 
-    /** An option with this ending names a file, whose first line is the property without the ending. */
+    /** The option {@code --secretFile} sets the property {@code secret} to the first line of a file; likewise others. */
     static final String FILE = "File";
 
     private static final String INPUT = "-";

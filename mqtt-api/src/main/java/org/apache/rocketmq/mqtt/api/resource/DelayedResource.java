@@ -18,7 +18,7 @@ public record DelayedResource(Timetable delayed, PublishChecks checks) {
     /** @param id that the message also has when it is published */
     record Delayed(String id, Instant dueAt, MessageView message) {}
 
-    /** @param total in the cluster, whatever was asked for */
+    /** @param total all delayed messages of the cluster, also those that the query leaves out */
     record DelayedPage(List<Delayed> items, @Nullable String next, long total) {}
 
     public List<Route> routes() {
