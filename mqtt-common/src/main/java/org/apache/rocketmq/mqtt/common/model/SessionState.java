@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -104,7 +104,8 @@ public record SessionState(
     public SessionState after(List<SessionChange> changes) {
         Map<TopicFilter, Qos> newSubscriptions = new HashMap<>(subscriptions);
         Map<QueueName, StartPoint> newPositions = new HashMap<>(positions);
-        List<Delivery> newInflight = new ArrayList<>(inflight);
+        Map<Integer, Delivery> newInflight = new LinkedHashMap<>();
+        inflight.forEach(delivery -> newInflight.put(delivery.packetId(), delivery));
         Map<Integer, String> newReceived = new HashMap<>(received);
         Map<TopicFilter, SubscriptionOptions> newOptions = new HashMap<>(options);
         Map<QueueName, Map<String, List<Long>>> newAhead = new HashMap<>(sentAhead);
@@ -142,9 +143,9 @@ public record SessionState(
             } else if (change instanceof SessionChange.Taken taken) {
                 send(taken.delivery(), newInflight);
             } else if (change instanceof SessionChange.Released released) {
-                newInflight.replaceAll(before -> before.packetId() == released.packetId() ? before.release() : before);
+                newInflight.computeIfPresent(released.packetId(), (packetId, before) -> before.release());
             } else if (change instanceof SessionChange.Completed completed) {
-                newInflight.removeIf(before -> before.packetId() == completed.packetId());
+                newInflight.remove(completed.packetId());
             } else if (change instanceof SessionChange.Received publish) {
                 newReceived.put(publish.packetId(), publish.key());
             } else if (change instanceof SessionChange.Forgotten forgotten) {
@@ -152,7 +153,13 @@ public record SessionState(
             }
         }
         return new SessionState(
-                newSubscriptions, newPositions, newInflight, newReceived, newOptions, newAhead, newOffsets);
+                newSubscriptions,
+                newPositions,
+                List.copyOf(newInflight.values()),
+                newReceived,
+                newOptions,
+                newAhead,
+                newOffsets);
     }
 
     /** @param positions before the change */
@@ -196,8 +203,8 @@ public record SessionState(
         }
     }
 
-    private static void send(Delivery delivery, List<Delivery> inflight) {
-        inflight.removeIf(before -> before.packetId() == delivery.packetId());
-        inflight.add(delivery);
+    private static void send(Delivery delivery, Map<Integer, Delivery> inflight) {
+        inflight.remove(delivery.packetId()); // a packet id that is used again moves to the end
+        inflight.put(delivery.packetId(), delivery);
     }
 }

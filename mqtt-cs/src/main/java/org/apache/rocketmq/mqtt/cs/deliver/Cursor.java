@@ -217,14 +217,27 @@ final class Cursor {
     /** The next message of an entry; null if it has none for this session. */
     private @Nullable StoredMessage messageOf(StoredMessage entry) {
         List<StoredMessage> parts = entry.parts();
-        hasFurtherParts = false;
-        for (int i = 0; i < parts.size(); i++) {
-            if (parts.get(i).commitLogOffset() >= lowestPosition()) {
-                hasFurtherParts = i + 1 < parts.size();
-                return parts.get(i);
-            }
+        int next = firstFrom(parts, lowestPosition());
+        hasFurtherParts = next + 1 < parts.size();
+        if (next < parts.size()) {
+            return parts.get(next);
         }
         return entry.isDeliverable() && entry.commitLogOffset() >= startPosition ? entry : null;
+    }
+
+    /** The index of the first part at or after a log position; the number of parts if there is none. */
+    private static int firstFrom(List<StoredMessage> parts, long position) {
+        int low = 0;
+        int high = parts.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (parts.get(middle).commitLogOffset() < position) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** The entry at the offset, from the window or the slice; null if neither has it. */

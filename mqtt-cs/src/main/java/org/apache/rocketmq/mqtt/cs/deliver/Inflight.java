@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.collection.IntObjectHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -71,7 +72,7 @@ final class Inflight {
     Delivery add(Qos qos, Source source, long nowMillis) {
         do {
             lastId = lastId == LAST_PACKET_ID ? 1 : lastId + 1;
-        } while (deliveries.containsKey(lastId) || moved.containsKey(lastId));
+        } while (deliveries.containsKey(keyOf(lastId)) || moved.containsKey(lastId));
         Delivery delivery = new Delivery(lastId, qos, false, source);
         put(delivery, nowMillis);
         return delivery;
@@ -83,10 +84,18 @@ final class Inflight {
     }
 
     private void put(Delivery delivery, long sentAtMillis) {
-        deliveries.put(delivery.packetId(), new Sent(delivery, sentAtMillis, ++lastNumber));
+        deliveries.put(keyOf(delivery.packetId()), new Sent(delivery, sentAtMillis, ++lastNumber));
         lastId = delivery.packetId();
         bytesInMemory += sizeInMemory(delivery);
         gauge.up();
+    }
+
+    /**
+     * Leaves a free slot after each message. The map does not spread its keys, and a removal looks at all entries up to
+     * the next free slot: with consecutive packet ids, at the whole window.
+     */
+    private static int keyOf(int packetId) {
+        return 2 * packetId;
     }
 
     private static long sizeInMemory(Delivery delivery) {
@@ -99,7 +108,7 @@ final class Inflight {
 
     @Nullable
     Delivery get(int packetId) {
-        Sent sent = deliveries.get(packetId);
+        Sent sent = deliveries.get(keyOf(packetId));
         return sent == null ? null : sent.delivery;
     }
 
@@ -109,7 +118,7 @@ final class Inflight {
 
     /** @return false if no message has the packet id */
     boolean remove(int packetId) {
-        Sent removed = deliveries.remove(packetId);
+        Sent removed = deliveries.remove(keyOf(packetId));
         if (removed == null) {
             return false;
         }
@@ -121,7 +130,7 @@ final class Inflight {
 
     /** The client has sent its last acknowledgement for a message. @return false if no message has the packet id */
     boolean acknowledge(int packetId) {
-        Sent sent = deliveries.get(packetId);
+        Sent sent = deliveries.get(keyOf(packetId));
         if (sent != null) {
             count(sent);
         }
@@ -140,26 +149,30 @@ final class Inflight {
 
     /** Whether the client has acknowledged a message that was sent after this one. */
     boolean isSkipped(Delivery delivery) {
-        Sent sent = deliveries.get(delivery.packetId());
+        Sent sent = deliveries.get(keyOf(delivery.packetId()));
         return sent != null && sent.number < acknowledgedNumber;
     }
 
     /** The client has sent PUBREC. @return false if no message has the packet id */
     boolean release(int packetId) {
-        Sent sent = deliveries.get(packetId);
+        Sent sent = deliveries.get(keyOf(packetId));
         if (sent == null) {
             return false;
         }
         if (!sent.delivery.released()) {
             count(sent);
         }
-        deliveries.put(packetId, new Sent(sent.delivery.release(), sent.atMillis, sent.number));
+        deliveries.put(keyOf(packetId), new Sent(sent.delivery.release(), sent.atMillis, sent.number));
         overdue.remove(packetId);
         return true;
     }
 
+    /** In the order in which the messages were sent. */
     List<Delivery> all() {
-        return deliveries.values().stream().map(Sent::delivery).toList();
+        return deliveries.values().stream()
+                .sorted(Comparator.comparingLong(Sent::number))
+                .map(Sent::delivery)
+                .toList();
     }
 
     Map<Integer, Long> sentAtMillis() {
@@ -170,8 +183,7 @@ final class Inflight {
 
     /** The messages in flight that are not overdue. */
     List<Delivery> snapshot() {
-        return deliveries.values().stream()
-                .map(Sent::delivery)
+        return all().stream()
                 .filter(delivery -> !overdue.containsKey(delivery.packetId()))
                 .toList();
     }

@@ -43,6 +43,9 @@ final class GroupDispatcher {
     /** The members that have unfinished messages of a key, in an ordered group. */
     private final Map<String, Owner> owners = new HashMap<>();
 
+    /** The members that are not stopped. Replaced at each change. */
+    private List<MemberState> open = List.of();
+
     private OrderBy order = OrderBy.NONE;
     private boolean paused = true;
     private long lastNumber;
@@ -93,6 +96,7 @@ final class GroupDispatcher {
 
     void join(GroupMember member) {
         members.add(new MemberState(member, bytesOfMember));
+        findOpen();
         dispatchWaiting();
     }
 
@@ -188,14 +192,14 @@ final class GroupDispatcher {
             return;
         }
         if (reason == Reason.SILENT && state.hasSkipped(pending)) { // the client works on, so it gets further messages
-            pending.skippedBy.add(state);
+            pending.skipped(state);
             if (members.stream().noneMatch(pending::isNewTo)) {
                 return; // a second copy would take more of its window; the member reports the time-out again
             }
         } else if (reason == Reason.SILENT) {
             state.silent = true;
         } else if (reason == Reason.TOO_LARGE) {
-            pending.refusedBy.add(state);
+            pending.refused(state);
         } else if (reason == Reason.REQUEUED) {
             pending.message = pending.message.redelivered();
         }
@@ -212,6 +216,7 @@ final class GroupDispatcher {
         MemberState state = stateOf(member);
         if (state != null) {
             state.stopped = true;
+            findOpen();
         }
     }
 
@@ -219,6 +224,7 @@ final class GroupDispatcher {
         MemberState state = stateOf(member);
         if (state != null) {
             state.stopped = false;
+            findOpen();
             dispatchWaiting();
         }
     }
@@ -234,6 +240,7 @@ final class GroupDispatcher {
             return;
         }
         members.remove(state);
+        findOpen();
         chooser.left(state);
         for (PendingMessage pending : List.copyOf(state.held)) {
             if (hasUnknownResult && pending.message.qos() == Qos.AT_MOST_ONCE) { // [MQTT-4.3.1-1]
@@ -247,25 +254,41 @@ final class GroupDispatcher {
         dispatchWaiting();
     }
 
+    private void findOpen() {
+        open = members.stream().filter(state -> !state.stopped).toList();
+    }
+
     private @Nullable MemberState stateOf(GroupMember member) {
-        return members.stream()
-                .filter(state -> state.member == member)
-                .findFirst()
-                .orElse(null);
+        for (MemberState state : members) {
+            if (state.member == member) {
+                return state;
+            }
+        }
+        return null;
+    }
+
+    private boolean isAnyFree() {
+        for (MemberState state : open) {
+            if (state.hasRoom()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Gives waiting messages to members, in the order in which the group received them. */
     private void dispatchWaiting() {
         if (paused) {
             return;
+        } else if (waiting.isEmpty()) {
+            output.setWritable(isAnyFree());
+            return;
         }
-        List<MemberState> open =
-                members.stream().filter(state -> !state.stopped).toList();
-        finishRefused(open);
+        finishRefused();
         boolean mayOvertake = order.isKept() || chooser.hasFixedMembers();
         Set<String> heldKeys = new HashSet<>(0);
         Iterator<PendingMessage> all = waiting.values().iterator();
-        boolean isFree = open.stream().anyMatch(MemberState::hasRoom);
+        boolean isFree = isAnyFree();
         while (isFree && all.hasNext()) {
             PendingMessage next = all.next();
             if (next.message.hasExpired()) { // [MQTT5-3.3.2-5]
@@ -275,11 +298,11 @@ final class GroupDispatcher {
                 continue;
             }
             String key = order.isKept() ? order.keyOf(next.message.message()) : null;
-            MemberState state = key != null && heldKeys.contains(key) ? null : choose(next, key, open);
+            MemberState state = key != null && heldKeys.contains(key) ? null : choose(next, key);
             if (state != null) {
                 all.remove();
                 give(next, key, state);
-                isFree = open.stream().anyMatch(MemberState::hasRoom);
+                isFree = isAnyFree();
             } else if (key != null) {
                 heldKeys.add(key); // later messages with the key must not overtake this one
             } else if (!mayOvertake && !next.avoidsMembers()) {
@@ -287,23 +310,25 @@ final class GroupDispatcher {
             }
         }
         // a message that a free member refused waits for another, and must not stop the group
-        boolean mayGoOn = mayOvertake || waiting.values().stream().allMatch(PendingMessage::avoidsMembers);
+        boolean mayGoOn =
+                mayOvertake || waiting.isEmpty() || waiting.values().stream().allMatch(PendingMessage::avoidsMembers);
         output.setWritable(isFree && waiting.size() < (mayGoOn ? MAX_WAITING : 1));
     }
 
     /** Ends the delivery of messages that no member accepts. */
-    private void finishRefused(List<MemberState> open) {
-        if (!open.isEmpty()) {
-            waiting.values().stream()
-                    .filter(pending -> !pending.refusedBy.isEmpty() && pending.refusedBy.containsAll(open))
-                    .toList()
-                    .forEach(this::finish);
+    private void finishRefused() {
+        for (Iterator<PendingMessage> all = waiting.values().iterator(); !open.isEmpty() && all.hasNext(); ) {
+            PendingMessage next = all.next();
+            if (!next.refusedBy.isEmpty() && next.refusedBy.containsAll(open)) {
+                all.remove();
+                finish(next);
+            }
         }
     }
 
     /** @param key what the order is kept for; null if the group keeps none */
-    private @Nullable MemberState choose(PendingMessage pending, @Nullable String key, List<MemberState> open) {
-        List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending, open) : open;
+    private @Nullable MemberState choose(PendingMessage pending, @Nullable String key) {
+        List<MemberState> possible = pending.avoidsMembers() ? possibleMembers(pending) : open;
         Predicate<MemberState> isPossible = state -> !pending.avoidsMembers() || possible.contains(state);
         Owner owner = key == null ? null : owners.get(key);
         if (owner != null) {
@@ -316,7 +341,7 @@ final class GroupDispatcher {
         return possible.isEmpty() ? null : chooser.choose(possible, pending.message.message());
     }
 
-    private static List<MemberState> possibleMembers(PendingMessage pending, List<MemberState> open) {
+    private List<MemberState> possibleMembers(PendingMessage pending) {
         boolean hasChoice = open.stream().anyMatch(pending::isNewTo);
         return open.stream()
                 .filter(state -> !pending.refusedBy.contains(state))

@@ -31,15 +31,30 @@ final class PendingMessage {
     String key;
 
     /** Members that do not accept the message because of its size. */
-    final Set<MemberState> refusedBy = new HashSet<>(0);
+    Set<MemberState> refusedBy = Set.of();
 
     /** Members that have acknowledged later messages, and not this one. Others are preferred. */
-    final Set<MemberState> skippedBy = new HashSet<>(0);
+    Set<MemberState> skippedBy = Set.of();
 
     PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
         this.message = message;
+    }
+
+    void refused(MemberState state) {
+        refusedBy = with(refusedBy, state);
+    }
+
+    void skipped(MemberState state) {
+        skippedBy = with(skippedBy, state);
+    }
+
+    /** Nearly all messages need neither set, so these are created with their first member. */
+    private static Set<MemberState> with(Set<MemberState> members, MemberState added) {
+        Set<MemberState> all = members.isEmpty() ? new HashSet<>() : members;
+        all.add(added);
+        return all;
     }
 
     /** Whether the message may have to wait although a member is free. */

@@ -42,6 +42,9 @@ final class BatchWriter implements SessionWriter {
     /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
     private final Set<QueueProgress> used = Collections.newSetFromMap(new IdentityHashMap<>(2));
 
+    /** Whether a commit or a flush has found another write in progress. */
+    private boolean isDue;
+
     private boolean writing;
     private boolean waitingForRetry;
     private boolean closed;
@@ -146,6 +149,7 @@ final class BatchWriter implements SessionWriter {
     }
 
     void writeNow() {
+        isDue = writing;
         if (closed || writing || waitingForRetry) {
             return;
         }
@@ -182,7 +186,9 @@ final class BatchWriter implements SessionWriter {
         retryMillis = timer.settings.retryMin().toMillis();
         if (!closed) {
             done.written();
-            writeNow();
+            if (isDue) { // other changes wait for the timer, or a busy session would write without a pause
+                writeNow();
+            }
         }
     }
 

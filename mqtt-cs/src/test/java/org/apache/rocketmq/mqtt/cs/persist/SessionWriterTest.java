@@ -7,10 +7,13 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -29,11 +32,18 @@ final class SessionWriterTest {
 
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
 
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final ConnectSettings settings = ConnectSettings.builder().build();
+
     private record Progress(QueueName queue, String broker, long sentUpTo, List<Long> sentAhead)
             implements QueueProgress {}
 
-    /** Has only the methods of earlier releases. */
-    private record PlugIn(SessionStore store) implements SessionStore {
+    /**
+     * Has only the methods of earlier releases.
+     *
+     * @param answers writes are answered when it completes
+     */
+    private record PlugIn(SessionStore store, CompletableFuture<Void> answers) implements SessionStore {
         @Override
         public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
             return store.claim(client, clean, will);
@@ -41,7 +51,7 @@ final class SessionWriterTest {
 
         @Override
         public CompletionStage<Void> write(Claim claim, List<SessionChange> changes) {
-            return store.write(claim, changes);
+            return store.write(claim, changes).thenCompose(done -> answers);
         }
 
         @Override
@@ -58,11 +68,9 @@ final class SessionWriterTest {
         public void onLoss(Runnable listener) {}
     }
 
-    /** A session that has sent two messages ahead and has committed since. */
-    private SessionWriter committed(SessionStore store) {
-        EmbeddedChannel channel = new EmbeddedChannel();
-        SessionWriter writer = new CommitTimer(
-                        store, channel.eventLoop(), ConnectSettings.builder().build())
+    private SessionWriter open(SessionStore store) {
+        channel.freezeTime();
+        return new CommitTimer(store, channel.eventLoop(), settings)
                 .open(
                         store.claim(CLIENT, false, null)
                                 .toCompletableFuture()
@@ -73,6 +81,11 @@ final class SessionWriterTest {
                         fault -> {
                             throw new AssertionError(fault);
                         });
+    }
+
+    /** A session that has sent two messages ahead and has committed since. */
+    private SessionWriter committed(SessionStore store) {
+        SessionWriter writer = open(store);
         writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
         assertThat(writer.flush()).isCompleted();
         return writer;
@@ -109,6 +122,60 @@ final class SessionWriterTest {
 
     @Test
     void storeOfAnEarlierReleaseGetsNoUnknownChange() {
-        assertThat(committed(new PlugIn(metadata)).close()).isEmpty();
+        assertThat(committed(new PlugIn(metadata, CompletableFuture.completedFuture(null)))
+                        .close())
+                .isEmpty();
+    }
+
+    @Test
+    void changeDuringAWriteWaitsForTheNextCommit() {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        moveDuringAWrite(answers);
+
+        answers.complete(null);
+        assertThat(metadata.writes()).isEqualTo(1);
+
+        passCommitInterval();
+        assertSecondPositionIsStored();
+    }
+
+    @Test
+    void commitDuringAWriteFollowsItAtOnce() {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        moveDuringAWrite(answers);
+        passCommitInterval();
+
+        answers.complete(null);
+
+        assertSecondPositionIsStored();
+    }
+
+    @Test
+    void flushDuringAWriteFollowsItAtOnce() {
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        CompletionStage<Void> flushed = moveDuringAWrite(answers).flush();
+
+        answers.complete(null);
+
+        assertThat(flushed).isCompleted();
+        assertSecondPositionIsStored();
+    }
+
+    private SessionWriter moveDuringAWrite(CompletableFuture<Void> answers) {
+        SessionWriter writer = open(new PlugIn(metadata, answers));
+        writer.add(new SessionChange.Moved(QUEUE, "b", 10));
+        passCommitInterval();
+        writer.add(new SessionChange.Moved(QUEUE, "b", 20));
+        return writer;
+    }
+
+    private void passCommitInterval() {
+        channel.advanceTimeBy(settings.commitInterval().toMillis(), TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+    }
+
+    private void assertSecondPositionIsStored() {
+        assertThat(metadata.writes()).isEqualTo(2);
+        assertThat(metadata.state(CLIENT).positions()).containsEntry(QUEUE, StartPoint.EARLIEST.with("b", 20));
     }
 }
