@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
  * @param source identifies the message in its group
  * @param expiresAtMillis until when a member may be sent the message, see {@link Expiry}
  * @param isRedelivered whether a member may have had the message before
+ * @param storedAtMillis when the broker stored the message; 0 if that is not known
  */
 public record GroupMessage(
         Claim group,
@@ -23,7 +24,18 @@ public record GroupMessage(
         Delivery.Queued source,
         Message message,
         long expiresAtMillis,
-        boolean isRedelivered) {
+        boolean isRedelivered,
+        long storedAtMillis) {
+    public GroupMessage(
+            Claim group,
+            int packetId,
+            Qos qos,
+            Delivery.Queued source,
+            Message message,
+            long expiresAtMillis,
+            boolean isRedelivered) {
+        this(group, packetId, qos, source, message, expiresAtMillis, isRedelivered, 0);
+    }
 
     public GroupMessage(
             Claim group, int packetId, Qos qos, Delivery.Queued source, Message message, long expiresAtMillis) {
@@ -36,7 +48,7 @@ public record GroupMessage(
     }
 
     public GroupMessage redelivered() {
-        return new GroupMessage(group, packetId, qos, source, message, expiresAtMillis, true);
+        return new GroupMessage(group, packetId, qos, source, message, expiresAtMillis, true, storedAtMillis);
     }
 
     public boolean hasExpired() {

@@ -153,8 +153,7 @@ final class InflightResender {
             pending.remove(delivery);
             found.remove(delivery.packetId());
             if (inflight.isUnchanged(delivery)) {
-                message.ifPresentOrElse(
-                        known -> send(delivery, options.shown(delivery, known)), () -> expired(delivery));
+                message.ifPresentOrElse(known -> send(delivery, known), () -> expired(delivery));
             }
         }
         sending = false;
@@ -191,11 +190,12 @@ final class InflightResender {
         onDropped.accept(delivery);
     }
 
-    private void send(Delivery delivery, Message message) {
+    private void send(Delivery delivery, StoredMessage stored) {
+        Message message = options.shown(delivery, stored);
         List<SubscriptionOptions> sentFor = options.of(delivery, message);
         Omission omission = context.omissions.checkSize(message, delivery.qos(), sentFor);
         if (omission == null) {
-            context.output.repeat(OutgoingMessage.repeated(message, delivery, sentFor));
+            context.output.repeat(OutgoingMessage.repeated(message, stored.storedAtMillis(), delivery, sentFor));
         } else {
             context.omissions.trace(message, omission);
             context.receipts.report(message, Receipts.Outcome.TOO_LARGE);

@@ -36,9 +36,18 @@ public record OutgoingMessage(
                 message, qos, packetId, source, options, 0, message.properties().expiresAtMillis(), false, false);
     }
 
-    static OutgoingMessage repeated(Message message, Delivery delivery, List<SubscriptionOptions> options) {
+    static OutgoingMessage repeated(
+            Message message, long storedAtMillis, Delivery delivery, List<SubscriptionOptions> options) {
         long expiresAt = message.properties().expiresAtMillis();
         return new OutgoingMessage(
-                message, delivery.qos(), delivery.packetId(), delivery.source(), options, 0, expiresAt, true, false);
+                message,
+                delivery.qos(),
+                delivery.packetId(),
+                delivery.source(),
+                options,
+                storedAtMillis,
+                expiresAt,
+                true,
+                false);
     }
 }

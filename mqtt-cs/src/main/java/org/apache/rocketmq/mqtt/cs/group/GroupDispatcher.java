@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -28,18 +30,16 @@ final class GroupDispatcher {
     /** Most messages that wait for busy members while others get theirs. */
     private static final int MAX_WAITING = 256;
 
-    private static final long BYTES_OF_MEMBER = 1 << 20;
-
-    /** Services acknowledge in batches, which must fit. */
-    private static final long BYTES_OF_CONSUMER = 16 << 20;
-
-    private final long bytesOfMember;
+    private final GroupMemory memory;
     private final Output output;
     private final MemberChooser chooser;
     private final LongSupplier clock;
     private final List<MemberState> members = new ArrayList<>();
     private final Map<Delivery.Queued, PendingMessage> unfinished = new HashMap<>();
     private final TreeMap<Long, PendingMessage> waiting = new TreeMap<>();
+    /** The unfinished messages that are too large for some member. */
+    private final Set<PendingMessage> refused = new TreeSet<>(Comparator.comparingLong(pending -> pending.number));
+
     /** The members that have unfinished messages of a key, in an ordered group. */
     private final Map<String, Owner> owners = new HashMap<>();
 
@@ -76,15 +76,19 @@ final class GroupDispatcher {
 
     /** @param clock in nanoseconds */
     GroupDispatcher(Output output, Distribution distribution, LongSupplier clock) {
-        this(output, distribution, clock, BYTES_OF_MEMBER);
+        this(output, distribution, clock, GroupMemory.ofSubscription());
     }
 
     static GroupDispatcher ofQueue(Output output, LongSupplier clock) {
-        return new GroupDispatcher(output, Distribution.ROUND_ROBIN, clock, BYTES_OF_CONSUMER);
+        return ofQueue(output, clock, GroupMemory.Budget.ofGateway());
     }
 
-    private GroupDispatcher(Output output, Distribution distribution, LongSupplier clock, long bytesOfMember) {
-        this.bytesOfMember = bytesOfMember;
+    static GroupDispatcher ofQueue(Output output, LongSupplier clock, GroupMemory.Budget budget) {
+        return new GroupDispatcher(output, Distribution.ROUND_ROBIN, clock, GroupMemory.ofQueue(budget));
+    }
+
+    private GroupDispatcher(Output output, Distribution distribution, LongSupplier clock, GroupMemory memory) {
+        this.memory = memory;
         this.output = output;
         this.clock = clock;
         this.chooser = new MemberChooser(distribution);
@@ -95,7 +99,7 @@ final class GroupDispatcher {
     }
 
     void join(GroupMember member) {
-        members.add(new MemberState(member, bytesOfMember));
+        members.add(new MemberState(member, memory));
         findOpen();
         dispatchWaiting();
     }
@@ -113,6 +117,7 @@ final class GroupDispatcher {
         }
         PendingMessage pending = new PendingMessage(++lastNumber, clock.getAsLong(), message);
         unfinished.put(message.source(), pending);
+        memory.addUnfinished(pending.weight);
         waiting.put(pending.number, pending);
         dispatchWaiting();
     }
@@ -127,11 +132,20 @@ final class GroupDispatcher {
     void resumed(Set<Delivery.Source> inflight) {
         for (PendingMessage pending : List.copyOf(unfinished.values())) {
             if (pending.message.qos() == Qos.EXACTLY_ONCE && !inflight.contains(pending.message.source())) {
-                release(pending);
-                unfinished.remove(pending.message.source());
+                forget(pending);
             }
         }
         proceed();
+    }
+
+    /** To be called regularly: other queues may have freed memory. */
+    void checkMemory() {
+        dispatchWaiting();
+    }
+
+    /** The group's messages do not count for the gateway's memory from now on. */
+    void close() {
+        memory.close();
     }
 
     /** Ends a {@link #pause} in which the session stayed the same. */
@@ -165,9 +179,16 @@ final class GroupDispatcher {
     }
 
     private void finish(PendingMessage pending) {
-        release(pending);
-        unfinished.remove(pending.message.source());
+        forget(pending);
         output.finished(pending.message);
+    }
+
+    private void forget(PendingMessage pending) {
+        release(pending);
+        refused.remove(pending);
+        if (unfinished.remove(pending.message.source(), pending)) {
+            memory.addUnfinished(-pending.weight);
+        }
     }
 
     /** The message has no member from now on, and does not wait for one. */
@@ -200,6 +221,7 @@ final class GroupDispatcher {
             state.silent = true;
         } else if (reason == Reason.TOO_LARGE) {
             pending.refused(state);
+            refused.add(pending);
         } else if (reason == Reason.REQUEUED) {
             pending.message = pending.message.redelivered();
         }
@@ -317,12 +339,11 @@ final class GroupDispatcher {
 
     /** Ends the delivery of messages that no member accepts. */
     private void finishRefused() {
-        for (Iterator<PendingMessage> all = waiting.values().iterator(); !open.isEmpty() && all.hasNext(); ) {
-            PendingMessage next = all.next();
-            if (!next.refusedBy.isEmpty() && next.refusedBy.containsAll(open)) {
-                all.remove();
-                finish(next);
-            }
+        if (!refused.isEmpty() && !open.isEmpty()) {
+            refused.stream()
+                    .filter(pending -> pending.holder == null && pending.refusedBy.containsAll(open))
+                    .toList()
+                    .forEach(this::finish);
         }
     }
 
@@ -393,8 +414,7 @@ final class GroupDispatcher {
         if (state == null) {
             return false;
         }
-        state.isAsking = true;
-        boolean hasRoom = state.hasRoom();
+        boolean hasRoom = state.mayGetAny();
         state.isAsking = hasRoom;
         dispatchWaiting();
         return hasRoom;

@@ -13,8 +13,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 /** One member of a group, as its {@link GroupDispatcher} sees it: the messages that it has not answered. */
 final class MemberState {
 
-    /** Most bytes that the member has at once. One larger message is allowed. */
-    private final long maxBytes;
+    private final GroupMemory memory;
 
     final GroupMember member;
     /** In the order in which the member got them. */
@@ -44,8 +43,8 @@ final class MemberState {
     /** A member without a window wants one message. */
     boolean isAsking;
 
-    MemberState(GroupMember member, long maxBytes) {
-        this.maxBytes = maxBytes;
+    MemberState(GroupMember member, GroupMemory memory) {
+        this.memory = memory;
         this.member = member;
     }
 
@@ -61,7 +60,15 @@ final class MemberState {
 
     /** How many more messages the member can take. */
     int room() {
-        return silent || stopped || bytes >= maxBytes ? 0 : Math.max(isAsking ? 1 : 0, member.window() - held.size());
+        if (isAsking) {
+            return 1;
+        }
+        return mayGetAny() ? Math.max(0, member.window() - held.size()) : 0;
+    }
+
+    /** Whether only its window limits the member. */
+    boolean mayGetAny() {
+        return !silent && !stopped && memory.hasRoomFor(bytes);
     }
 
     boolean hasRoom() {
@@ -93,7 +100,8 @@ final class MemberState {
         isAsking = false;
         pending.turn = ++lastTurn;
         givenNumber = pending.number;
-        bytes += pending.message.message().weight();
+        bytes += pending.weight;
+        memory.addHeld(pending.weight);
         unsent.add(pending.message);
     }
 
@@ -101,7 +109,8 @@ final class MemberState {
     boolean remove(PendingMessage pending) {
         boolean isHeld = held.remove(pending);
         if (isHeld) {
-            bytes -= pending.message.message().weight();
+            bytes -= pending.weight;
+            memory.addHeld(-pending.weight);
         }
         return isHeld;
     }

@@ -13,6 +13,7 @@ final class PendingMessage {
     final long number;
 
     final long sinceNanos;
+    final int weight;
     /** With the packet id in the present session of the group. */
     GroupMessage message;
 
@@ -39,6 +40,7 @@ final class PendingMessage {
     PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
+        this.weight = message.message().weight();
         this.message = message;
     }
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class GroupDispatcherTest {
 
@@ -339,5 +340,61 @@ final class GroupDispatcherTest {
         assertThat(member.payloads()).containsExactly("b1");
         assertThat(finished).containsExactly(late);
         assertThat(expired).isOne();
+    }
+
+    private GroupDispatcher queue(GroupMemory.Budget budget) {
+        GroupDispatcher queue = GroupDispatcher.ofQueue(new Recorder(), () -> 0, budget);
+        queue.resumed(Set.of());
+        return queue;
+    }
+
+    /** Dispatches messages of a megabyte while the group takes them. */
+    private void fill(GroupDispatcher dispatcher) {
+        Message large = new Message(new TopicName("a"), Payload.of(new byte[1 << 20]), Qos.AT_LEAST_ONCE, false, null);
+        while (writable) {
+            GroupMessage next = message("a");
+            dispatcher.dispatch(new GroupMessage(GROUP, next.packetId(), next.qos(), next.source(), large));
+        }
+        dispatcher.sendToMembers();
+    }
+
+    @Test
+    void limitsTheBytesOfAConsumerAndOfAQueue() {
+        GroupDispatcher queue = queue(new GroupMemory.Budget(Long.MAX_VALUE));
+        List<Member> consumers = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            consumers.add(join(queue, "consumer" + i, 100));
+            fill(queue);
+        }
+        assertThat(consumers).extracting(each -> each.has.size()).containsExactly(16, 16, 16, 16, 0);
+
+        queue.leave(consumers.get(0), false);
+        queue.sendToMembers();
+
+        assertThat(consumers.get(4).has).hasSize(16);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void consumersGetOneMessageAtATimeUntilAnotherQueueFreesMemory(boolean isClosed) {
+        GroupMemory.Budget budget = new GroupMemory.Budget(4 << 20);
+        GroupDispatcher first = queue(budget);
+        Member slow = join(first, "slow", 100);
+        fill(first);
+        GroupDispatcher second = queue(budget);
+        Member other = join(second, "other", 100);
+        fill(second);
+        assertThat(slow.has).hasSize(4);
+        assertThat(other.has).hasSize(1);
+
+        if (isClosed) {
+            first.close();
+        } else {
+            acknowledge(first, slow);
+        }
+        second.checkMemory();
+        fill(second);
+
+        assertThat(other.has).hasSize(4);
     }
 }
