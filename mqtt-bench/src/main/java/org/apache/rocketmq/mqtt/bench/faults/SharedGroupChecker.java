@@ -235,6 +235,10 @@ final class SharedGroupChecker {
         return flows.values().stream().flatMap(flow -> flow.messages.stream());
     }
 
+    synchronized boolean wasPublishedBetween(long from, long to) {
+        return messages().anyMatch(message -> message.published - from > 0 && message.published - to <= 0);
+    }
+
     /** When the first message arrived that was published after this moment; null if none has. */
     synchronized @Nullable Long firstArrivalOfNewerThan(long nanos) {
         return messages()

@@ -85,9 +85,14 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
     Pacer load() {
         return new Pacer(rate / BURST, (index, due) -> {
             for (int i = 0; i < BURST && !groups.isEmpty(); i++) {
-                publishers.send(index, due);
+                publishers.send(topicOf(index, groups.size()), due);
             }
         });
+    }
+
+    /** The groups take turns, so that none is without messages for as long as a takeover may last. */
+    static int topicOf(long burst, int groups) {
+        return (int) (burst % groups * TOPICS + burst / groups % TOPICS);
     }
 
     /** Waits until all messages are finished. Only when the thread of the run has ended. */
@@ -160,6 +165,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
             long from = kill.begun - CALM_NANOS;
             long due = kill.begun + TAKEOVER_NANOS;
             boolean excused = group.wasAbandoned(from, due)
+                    || !group.checker.wasPublishedBetween(kill.begun, kill.begun + Scene.LEASE.toNanos())
                     || scene.faults.stream().anyMatch(other -> !other.equals(kill) && other.touches(from, due));
             if (kill.fault.kind() == Fault.Kind.KILL && kill.isOfGateways() && !excused) {
                 Long first = group.checker.firstArrivalOfNewerThan(kill.begun);

@@ -238,4 +238,17 @@ class SharedGroupCheckerTest {
         handle(qos1, "a", 1);
         assertThat(qos1.firstArrivalOfNewerThan(0)).isEqualTo(seconds(3));
     }
+
+    @Test
+    void knowsWhenAGroupHadNothingToDeliver() {
+        publish(qos1, 2); // at seconds 0 and 1
+        assertThat(qos1.wasPublishedBetween(0, seconds(10))).isTrue();
+        assertThat(qos1.wasPublishedBetween(seconds(1), seconds(11))).isFalse();
+    }
+
+    @Test
+    void theGroupsGetTheirBurstsInTurn() {
+        assertThat(IntStream.range(0, 13).map(burst -> SharedGroups.topicOf(burst, 3)))
+                .containsExactly(0, 4, 8, 1, 5, 9, 2, 6, 10, 3, 7, 11, 0);
+    }
 }
