@@ -68,7 +68,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         }
         if (before == null || before.incarnation() != incarnation) {
             endDuties(node);
-            remains.end(node, epoch -> node);
+            remains.end(node, before == null || before.sender().equals(sender) ? epoch -> node : afterRestartOf(node));
             remains.end(DueWillRows.NO_NODE, epoch -> node);
         }
         if (before == null
@@ -87,6 +87,16 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         useCommonFeatures(all());
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;
+    }
+
+    /**
+     * Who publishes the wills of a restarted node: the others, because it may need long to become ready. Members of the
+     * earlier release leave them with the node.
+     */
+    private LongFunction<String> afterRestartOf(String node) {
+        SortedMap<String, NodeRow> others = all();
+        others.remove(node);
+        return others.isEmpty() || !transaction.head.uses(Feature.STEPWISE_ENDS) ? epoch -> node : newNode(others);
     }
 
     /** Nodes use a feature as soon as all live ones support it. From then on, each node that joins must support it. */

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node "dead" has more clients than one entry ends, each with a will and a filter. */
 final class NodeRemainsTest {
@@ -186,5 +188,19 @@ final class NodeRemainsTest {
         assertThat(wills("next", 1).wills()).hasSize(CLIENTS);
         assertThat(wills("next", 1).untried()).isEmpty();
         assertThat(counts().sessions()).isEqualTo(CLIENTS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRunningNodePublishesTheFewWillsOfOneThatStartsAgain(boolean isUpgraded) {
+        Set<String> features = isUpgraded ? FEATURES : Set.of();
+        assertThat(join("dead", 1, features)).isEqualTo(Result.DONE);
+        assertThat(join("live", 1, features)).isEqualTo(Result.DONE);
+        writer.claim("dead", LAST, false, WILL);
+
+        writer.done("next process", new Command.JoinNode("dead", 2, "dead:1", null, features));
+
+        assertThat(wills("live", 1).wills()).hasSize(isUpgraded ? 1 : 0);
+        assertThat(wills("dead", 2).wills()).hasSize(isUpgraded ? 0 : 1);
     }
 }
