@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,10 @@ public final class SpecialTopics {
     public static final String API_ANSWERS = TopicName.REPLY_PREFIX + "$api/";
 
     public static final TopicFilter ALL_API_ANSWERS = new TopicFilter(API_ANSWERS + "+");
+
+    /** Filters that reach AMQP queues with generated names. All users of such queues have the same right to them. */
+    private static final Pattern PRIVATE_QUEUES =
+            Pattern.compile("\\$amqp/(#|(amq\\.default|\\+)/(#|(amq|\\+)/(#|(gen|\\+)/)))");
 
     private static final String TOKENS = "a JWT as the password";
 
@@ -69,6 +74,8 @@ public final class SpecialTopics {
             return DelayedTopic.PREFIX + " is for publishers (expected: the filter without it)";
         } else if (ReplayFilter.isOne(text)) {
             return filter.firstLevel() + "/ begins a replay (expected: a subscription of one client)";
+        } else if (PRIVATE_QUEUES.matcher(text).lookingAt()) {
+            return "AMQP queues with generated names are private (expected: a filter outside $amqp/amq.default/amq/gen/)";
         }
         return text.startsWith(API_ANSWERS)
                 ? API_ANSWERS + " is for gateways (expected: another filter)"
