@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
+import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
@@ -198,6 +199,10 @@ public final class TestGateway implements AutoCloseable {
     /** A line for each group that this gateway reads. */
     public List<String> groups() {
         return node.groups().status().stream().map(GroupStatus::text).toList();
+    }
+
+    public QueueMember joinQueue(String queue, QueueMember.Role role) {
+        return new QueueMember(node.groups(), loop.forGroups(), queue, role);
     }
 
     /** Slows publishers. */

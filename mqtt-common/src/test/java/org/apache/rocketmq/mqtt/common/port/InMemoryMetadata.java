@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -156,6 +158,9 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         if (!entry.clean) {
             entry.apply(last, routes);
         }
+        if (QueueIds.isSession(entry.claim.client())) {
+            entry.expirySeconds = QueueDefinition.keptSeconds(entry.state);
+        }
         entry.released = true;
         if (entry.clean || entry.expirySeconds == 0) {
             expire(entry);
@@ -229,11 +234,12 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         listeners.forEach(now::forEach);
     }
 
-    /** Deletes the stored sessions without a claim. Their delayed wills are due. */
+    /** Deletes the stored sessions without a claim, except for queues without an expiry. Their delayed wills are due. */
     public synchronized void expireAll() {
         List<DueWill> now = new ArrayList<>();
         for (InMemorySession entry : List.copyOf(sessions.values())) {
-            if (entry.released) {
+            boolean isKept = QueueIds.isSession(entry.claim.client()) && entry.expirySeconds == ClaimRequest.LONGEST;
+            if (entry.released && !isKept) {
                 if (entry.will != null) {
                     now.add(makeDue(entry));
                 }

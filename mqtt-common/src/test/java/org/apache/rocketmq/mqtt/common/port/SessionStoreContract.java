@@ -10,6 +10,9 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -420,6 +423,30 @@ public abstract class SessionStoreContract {
         assertThat(claim(false, 100).state().inflight())
                 .usingRecursiveComparison()
                 .isEqualTo(List.of(sent));
+    }
+
+    @Test
+    void sessionOfAQueueThatIsNotDeclaredEndsWithItsClaim() {
+        client = QueueIds.sessionOf(topic);
+        release(claim(false));
+
+        assertThat(claim(false).isPresent()).isFalse();
+    }
+
+    @Test
+    void queueIsKeptAsItsMarksSay() {
+        client = QueueIds.sessionOf(topic);
+        QueueDefinition queue = new QueueDefinition(new QueueSettings(true, false, "", 0, 0), List.of(), List.of());
+        Claim claim = claim(false).claim();
+        write(
+                claim,
+                queue.marks().stream()
+                        .map(mark -> subscribed(mark.value(), "q"))
+                        .toArray(SessionChange[]::new));
+
+        done(sessions.release(claim, List.of(new SessionChange.ExpiresAfter(0))));
+
+        assertThat(QueueDefinition.of(claim(false).state())).isEqualTo(queue);
     }
 
     private Claimed claim(boolean cleanStart, long expirySeconds) {

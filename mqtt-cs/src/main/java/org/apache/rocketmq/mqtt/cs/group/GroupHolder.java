@@ -43,9 +43,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private final Runnable onLost;
     private final GroupDispatcher dispatcher;
     private final RemoteMembers remote;
-
-    /** Null unless the group is a named queue. */
-    private final @Nullable QueueRequests requests;
+    private final GroupRules rules;
 
     private GroupSession session;
     /** Replaces the session as soon as it is ready. */
@@ -77,11 +75,11 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         if (name.isQueue()) {
             QueueSession queue = new QueueSession(name, loop, this);
             this.dispatcher = GroupDispatcher.ofQueue(this, loop::nanoTime);
-            this.requests = new QueueRequests(queue, dispatcher);
+            this.rules = new QueueRequests(queue, dispatcher);
             this.session = queue;
         } else {
             this.dispatcher = new GroupDispatcher(this, loop.settings().sharedDistribution(), loop::nanoTime);
-            this.requests = null;
+            this.rules = GroupRules.OF_SUBSCRIPTION;
             this.session = new FilterSession(name, loop, this);
         }
         this.remote = new RemoteMembers(name, loop, peers, this, dispatcher, task -> run(() -> changeRemote(task)));
@@ -96,9 +94,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void eachSecond() {
         changeRemote(remote::dropSilent);
-        if (requests != null) {
-            requests.eachSecond();
-        }
+        rules.eachSecond();
         status = status.next(
                 dispatcher.members(),
                 dispatcher.unfinished(),
@@ -148,9 +144,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     @Override
     public CompletionStage<QueueAnswer> ask(GroupMember member, long number, QueueRequest request) {
-        return Stages.start(
-                () -> requests == null || joining != null ? QueueAnswer.again() : requests.add(member, number, request),
-                executor);
+        return Stages.start(() -> joining != null ? QueueAnswer.again() : rules.ask(member, number, request), executor);
     }
 
     @Override
@@ -160,7 +154,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                 dispatcher.keepOrder(order);
             }
             session.joined(member, order);
-            if (requests == null || requests.admit(member)) {
+            if (rules.admit(member)) {
                 dispatcher.join(member);
             }
             onJoined.run();
@@ -206,9 +200,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private void stop() {
         closed = true;
         setUsedElsewhere(false);
-        if (requests != null) {
-            requests.close();
-        }
+        rules.close();
         if (timer != null) {
             timer.cancel(false);
         }
@@ -256,9 +248,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
                 dispatcher.pause(); // no other member may get the messages whose result is not known
             }
             dispatcher.leave(member, hasUnknownResult);
-            if (requests != null) {
-                requests.left(member);
-            }
+            rules.left(member);
             if (mustBeginAgain) {
                 beginAgain();
             }
@@ -312,9 +302,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     /** The next gateway with the group dispatches all messages again that the members have not finished. */
     @Override
     public void finish(Runnable then) {
-        if (requests != null) {
-            requests.close();
-        }
+        rules.close();
         dispatcher.pause();
         finish(then, FINISH_MILLIS);
     }

@@ -248,7 +248,7 @@ public final class LocalGroup implements SharedGroup {
         if (connection instanceof GroupHolder held) {
             return held.handle(node, call) ? GroupAnswer.YES : GroupAnswer.WAIT;
         } else if (connection instanceof RemoteGroup remote) {
-            return remote.handle(call) ? GroupAnswer.YES : GroupAnswer.NO;
+            return remote.handle(node, call) ? GroupAnswer.YES : GroupAnswer.NO;
         } else if (asking && peers.self().compareTo(node) < 0) {
             return GroupAnswer.WAIT; // if two gateways search, the first by name takes the group
         }

@@ -28,10 +28,10 @@ import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /**
  * Counts the messages of a named queue by reading them without moving it, because offsets would count a message of two
- * bindings twice. Beyond its limits, it estimates by offsets. Used once, on the event loop.
+ * bindings twice. Beyond its limits, it estimates by offsets, which is too low for bursts. Used once, on the event loop.
  */
 final class QueueCounter implements Outlet {
-    private static final int MOST_MESSAGES = 1_000;
+    private static final int MOST_MESSAGES = 10_000;
     private static final long MOST_BYTES = 4 << 20;
 
     private final QueueContent content;

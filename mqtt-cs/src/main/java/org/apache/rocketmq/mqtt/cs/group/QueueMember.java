@@ -2,13 +2,16 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.Future;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -30,6 +33,9 @@ public final class QueueMember implements GroupMember {
     /** Long enough for another gateway to take the queue over, and for the metadata to elect a leader. */
     private static final long PATIENCE_SECONDS = 30;
 
+    /** How long a get waits for a message that this gateway must read from RocketMQ. */
+    private static final long READ_SECONDS = 5;
+
     private final GroupServices loop;
     private final LocalGroup group;
     private final Role role;
@@ -43,7 +49,10 @@ public final class QueueMember implements GroupMember {
     /** Messages that the user has, and requests without an answer. */
     private int unanswered;
 
-    private boolean isLeaving;
+    /** The latest acknowledgements, at most one window. They are lost if the queue changes its holder meanwhile. */
+    private final Set<Delivery.Queued> acknowledged = new LinkedHashSet<>();
+
+    private volatile boolean isLeaving;
     private boolean hasLeft;
 
     /**
@@ -77,9 +86,10 @@ public final class QueueMember implements GroupMember {
         return Qos.AT_LEAST_ONCE;
     }
 
+    /** A member that is leaving is no consumer, also for the next holder of the queue. */
     @Override
     public int window() {
-        return role.window;
+        return isLeaving ? 0 : role.window;
     }
 
     @Override
@@ -105,12 +115,12 @@ public final class QueueMember implements GroupMember {
     private void taken(List<GroupMessage> messages) {
         if (hasLeft) {
             return; // the queue has taken them back
-        } else if (isLeaving && role.window > 0) {
-            group.stop(this); // the next holder of a queue does not know it
         }
         for (GroupMessage message : messages) {
             unanswered++;
-            if (role.window > 0 && !isLeaving) {
+            if (message.isRedelivered() && acknowledged.contains(message.source())) {
+                acknowledge(message);
+            } else if (role.window > 0 && !isLeaving) {
                 role.onMessage.accept(message);
             } else if (wanted == null || !wanted.complete(message)) {
                 giveBack(message);
@@ -128,17 +138,35 @@ public final class QueueMember implements GroupMember {
         return inOrder(() -> {
             CompletableFuture<GroupMessage> next = new CompletableFuture<>();
             wanted = next;
-            return send(new QueueRequest.Get())
-                    .thenCompose(answer -> answer.result() == QueueAnswer.Result.DONE
-                            ? inTime(next).thenApply(message -> new Got(answer, message))
-                            : CompletableFuture.completedStage(new Got(answer, null)))
-                    .whenComplete((got, fault) -> {
-                        wanted = null;
-                        if (got == null || got.message == null) { // an earlier holder may have given one
-                            CompletionStage<Void> unused = next.thenAccept(this::giveBack);
-                        }
-                    });
+            return askFor(inTime(next)).whenComplete((got, fault) -> {
+                wanted = null;
+                if (!next.cancel(false) && (got == null || got.message == null)) { // an earlier holder has given one
+                    CompletionStage<Void> unused = next.thenAccept(this::giveBack);
+                }
+            });
         });
+    }
+
+    /** Asks again if the given message does not arrive: one that cannot be read goes back to the queue. */
+    private CompletionStage<Got> askFor(CompletableFuture<GroupMessage> next) {
+        return send(new QueueRequest.Get()).thenCompose(answer -> {
+            boolean hasMessage = answer.result() == QueueAnswer.Result.DONE
+                    || (answer.result() == QueueAnswer.Result.EMPTY && next.isDone());
+            if (!hasMessage) {
+                return CompletableFuture.completedStage(new Got(answer, null));
+            }
+            QueueAnswer done = new QueueAnswer(QueueAnswer.Result.DONE, answer.status());
+            return waitFor(next)
+                    .thenCompose(
+                            over -> next.isDone() ? next.thenApply(message -> new Got(done, message)) : askFor(next));
+        });
+    }
+
+    private CompletionStage<Void> waitFor(CompletableFuture<GroupMessage> next) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        Future<?> timer = loop.executor().schedule(() -> over.complete(null), READ_SECONDS, TimeUnit.SECONDS);
+        CompletionStage<?> unused = next.whenComplete((message, fault) -> over.complete(null));
+        return over.thenRun(() -> timer.cancel(false));
     }
 
     private <T> CompletionStage<T> inOrder(Supplier<CompletionStage<T>> request) {
@@ -183,11 +211,14 @@ public final class QueueMember implements GroupMember {
         Runnable giveUp = () -> result.completeExceptionally(new GatewayException(
                 Category.RETRY, "the queue did not answer in " + PATIENCE_SECONDS + " s (expected: try again)"));
         Future<?> timer = loop.executor().schedule(giveUp, PATIENCE_SECONDS, TimeUnit.SECONDS);
-        CompletionStage<Void> unused = result.thenRun(() -> timer.cancel(false));
+        CompletionStage<?> unused = result.whenComplete((value, fault) -> timer.cancel(false));
         return result;
     }
 
     public void acknowledge(GroupMessage message) {
+        if (acknowledged.add(message.source()) && acknowledged.size() > role.window) {
+            acknowledged.remove(acknowledged.iterator().next());
+        }
         group.done(this, message);
         answered();
     }
@@ -240,10 +271,11 @@ public final class QueueMember implements GroupMember {
 
     /** Takes no further messages, and leaves when all messages and requests are answered. May be called again. */
     public void leave() {
-        if (role.window > 0 && !isLeaving) {
+        boolean wasConsumer = window() > 0;
+        isLeaving = true;
+        if (wasConsumer) {
             group.stop(this);
         }
-        isLeaving = true;
         leaveIfIdle();
     }
 

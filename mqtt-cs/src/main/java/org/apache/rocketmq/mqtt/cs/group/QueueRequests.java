@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -24,9 +25,12 @@ import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
  * Answers the requests of the members of a named queue, one after another, at the gateway that holds it. Each member has
  * one request at a time. A failure ends the session, and the members ask the next one. Event loop only.
  */
-final class QueueRequests {
+final class QueueRequests implements GroupRules {
     /** The session is read and written as a whole. */
     private static final int MAX_CHARACTERS = 256 << 10;
+
+    /** Up to this backlog, the answer to a get has a count instead of an estimate. */
+    private static final int SHORT_BACKLOG = 32;
 
     private final QueueSession session;
     private final GroupDispatcher dispatcher;
@@ -36,6 +40,11 @@ final class QueueRequests {
     private List<QueueDefinition.Gap> passedBefore = List.of();
     private boolean isClosed;
 
+    // for the expiry of an unused queue
+    private long usedAtNanos;
+    private boolean wasUsed = true;
+    private boolean isExpiring;
+
     private record Asked(long number, CompletableFuture<QueueAnswer> answer) {}
 
     QueueRequests(QueueSession session, GroupDispatcher dispatcher) {
@@ -44,8 +53,8 @@ final class QueueRequests {
         this.last = session.resumed;
     }
 
-    /** Returns whether a new member may get messages. */
-    boolean admit(GroupMember member) {
+    @Override
+    public boolean admit(GroupMember member) {
         boolean isRefused = member.window() > 0
                 && (session.definition() == null
                         || dispatcher.consumers().stream()
@@ -53,6 +62,7 @@ final class QueueRequests {
         if (isRefused) {
             dismiss(member);
         }
+        wasUsed |= !isRefused && member.window() > 0;
         return !isRefused;
     }
 
@@ -61,23 +71,30 @@ final class QueueRequests {
         member.dismiss();
     }
 
-    void left(GroupMember member) {
+    @Override
+    public void left(GroupMember member) {
+        noteUse();
         dismissed.remove(member);
         latest.remove(member);
     }
 
-    CompletionStage<QueueAnswer> add(GroupMember member, long number, QueueRequest request) {
+    @Override
+    public CompletionStage<QueueAnswer> ask(GroupMember member, long number, QueueRequest request) {
+        expireIfUnused();
         Asked before = latest.get(member);
-        if (before != null && before.number == number) {
+        if (before != null && before.number == number && !QueueAnswer.AGAIN.equals(before.answer.getNow(null))) {
             return before.answer;
-        } else if (isClosed) {
+        } else if (isClosed || isExpiring) {
             return QueueAnswer.again();
         } else if (request instanceof QueueRequest.Inspect) { // reads only what is stored, so it need not wait
             return answer(member, request);
         }
         CompletableFuture<QueueAnswer> answer = new CompletableFuture<>();
         latest.put(member, new Asked(number, answer));
-        inOrder(() -> answer(member, request).thenAccept(answer::complete));
+        inOrder(() -> answer(member, request).thenAccept(result -> {
+            usedAtNanos = session.loop.nanoTime();
+            answer.complete(result);
+        }));
         return answer;
     }
 
@@ -175,9 +192,13 @@ final class QueueRequests {
         if (request.only() != null && !request.only().equals(queue.settings())) {
             return CompletableFuture.completedStage(QueueAnswer.NOT_FOUND);
         }
-        return isInUse(request)
-                ? estimated(Result.IN_USE)
-                : paused(() -> session.count().thenCompose(unread -> deleteCounted(request, unread)));
+        if (isInUse(request)) {
+            return estimated(Result.IN_USE);
+        }
+        boolean needsCount = request.only() == null || request.ifEmpty(); // no client asks for an automatic deletion
+        return paused(() -> needsCount
+                ? session.count().thenCompose(unread -> deleteCounted(request, unread))
+                : deleteCounted(request, new QueueCounter.Total(0, false)));
     }
 
     private boolean isInUse(QueueRequest.Delete request) {
@@ -207,14 +228,59 @@ final class QueueRequests {
         if (dispatcher.held() >= GroupSession.MAX_IN_FLIGHT || !dispatcher.startAsking(member)) {
             return estimated(Result.OVER_LIMIT);
         }
+        StartPoint known = session.queues.recentPoint();
         CompletableFuture<Void> read = new CompletableFuture<>();
         session.delivery().afterKnownMessages(() -> read.complete(null));
-        return read.thenComposeAsync(
-                done -> estimated(dispatcher.stopAsking(member) ? Result.DONE : Result.EMPTY), session.executor());
+        return read.thenComposeAsync(done -> answerGet(dispatcher.stopAsking(member), known), session.executor());
+    }
+
+    /** Services take the queue for drained after EMPTY or a count of 0, so a slow broker must cause neither. */
+    private CompletionStage<QueueAnswer> answerGet(boolean isGiven, StartPoint known) {
+        if (isClosed) {
+            return QueueAnswer.again();
+        }
+        boolean isAllRead = session.hasPassed(known);
+        if (!isGiven) {
+            return isAllRead && returned() == 0 ? estimated(Result.EMPTY) : QueueAnswer.again();
+        } else if (isAllRead || session.backlog() > SHORT_BACKLOG) {
+            return estimated(Result.DONE);
+        }
+        return session.count()
+                .thenApply(unread -> answerOf(Result.DONE, Math.max(unread.messages(), unread.isComplete() ? 0 : 1)));
+    }
+
+    @Override
+    public void eachSecond() {
+        session.checkLease();
+        expireIfUnused();
+        forgetGaps();
+    }
+
+    private void noteUse() {
+        boolean isUsed = !dispatcher.consumers().isEmpty();
+        if (isUsed || wasUsed) {
+            usedAtNanos = session.loop.nanoTime();
+        }
+        wasUsed = isUsed;
+    }
+
+    /** The metadata expires a queue only after its last member, and members that make requests stay for a while. */
+    private void expireIfUnused() {
+        QueueDefinition queue = session.definition();
+        if (queue == null || queue.settings().expiresMillis() == 0 || !last.isDone()) {
+            return;
+        }
+        noteUse();
+        long unusedMillis = TimeUnit.NANOSECONDS.toMillis(session.loop.nanoTime() - usedAtNanos);
+        if (unusedMillis >= queue.settings().expiresMillis()) {
+            isExpiring = true;
+            inOrder(() -> delete(queue, new QueueRequest.Delete(true, false, queue.settings()))
+                    .thenRun(() -> isExpiring = false));
+        }
     }
 
     /** Forgets the gaps that were passed a second ago too: another gateway may just have stored an earlier message. */
-    void eachSecond() {
+    private void forgetGaps() {
         List<QueueDefinition.Gap> passed = last.isDone() ? session.passedGaps() : List.of();
         List<QueueDefinition.Gap> certain =
                 passed.stream().filter(passedBefore::contains).toList();
@@ -224,7 +290,8 @@ final class QueueRequests {
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         isClosed = true;
         List.copyOf(latest.values()).forEach(asked -> asked.answer.complete(QueueAnswer.AGAIN));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * change runs at a time, while the session is not writable. Event loop only, and stages complete there.
  */
 final class QueueSession extends GroupSession {
-    /** The clock of a broker may be so far ahead. */
-    private static final long CLOCK_MARGIN_MILLIS = 10_000;
 
     private static final Qos QOS = Qos.AT_LEAST_ONCE;
 
@@ -53,10 +53,7 @@ final class QueueSession extends GroupSession {
     /** Null while the queue is not declared. */
     private @Nullable QueueContent content;
 
-    /** After a crash, consumers may have had any message before this point. Null if the last session stored all. */
-    private @Nullable StartPoint uncertainUntil;
-
-    private long startMillis;
+    private PossibleRepeats repeats = PossibleRepeats.NONE;
 
     QueueSession(GroupName name, GroupServices loop, GroupSession.Listener listener) {
         super(name, loop, listener, ClaimRequest.LONGEST);
@@ -82,7 +79,17 @@ final class QueueSession extends GroupSession {
                                 .map(this::addRoute)
                                 .toList())
                         .thenCompose(added -> queues.currentPoint(System.nanoTime())),
-                now -> writer().flush(() -> resume(stored, definition, now)));
+                now -> {
+                    findRepeats(stored, now);
+                    writer().flush(() -> resume(stored, definition));
+                });
+    }
+
+    private void findRepeats(SessionState stored, StartPoint now) {
+        Nodes nodes = loop.ports().nodes();
+        boolean isAlone = nodes.living().stream().allMatch(node -> node.name().equals(nodes.self()));
+        repeats = PossibleRepeats.after(stored, now, System.currentTimeMillis(), isAlone);
+        replace(PossibleRepeats.marksIn(stored), repeats.marks(), now);
     }
 
     private CompletionStage<Void> addRoute(TopicFilter filter) {
@@ -97,9 +104,7 @@ final class QueueSession extends GroupSession {
                         executor());
     }
 
-    private void resume(SessionState stored, QueueDefinition definition, StartPoint now) {
-        uncertainUntil = stored.subscriptions().containsKey(QueueDefinition.IN_USE) ? now : null;
-        startMillis = System.currentTimeMillis();
+    private void resume(SessionState stored, QueueDefinition definition) {
         for (TopicFilter filter : definition.filters()) {
             read(filter, stored.positions().getOrDefault(queues.queueOf(filter), queues.recentPoint()));
         }
@@ -135,21 +140,31 @@ final class QueueSession extends GroupSession {
     @Override
     public void send(OutgoingMessage outgoing) {
         if (content != null && content.includes(outgoing)) {
-            passToMembers(outgoing, content.expiryOf(outgoing), outgoing.isRepeated() || isUncertain(outgoing));
+            boolean isRedelivered = outgoing.isRepeated()
+                    || repeats.includes((Delivery.Queued) outgoing.source(), outgoing.storedAtMillis());
+            passToMembers(outgoing, content.expiryOf(outgoing), isRedelivered);
         } else {
             delivery().pubComp(outgoing.packetId());
         }
     }
 
-    private boolean isUncertain(OutgoingMessage outgoing) {
-        if (uncertainUntil == null) {
-            return false;
+    /** Without a lease, another gateway may deliver the same messages, and neither would mark them as redelivered. */
+    @Override
+    public boolean isWritable() {
+        return super.isWritable() && loop.ports().nodes().isLeaseSure();
+    }
+
+    /** No event tells that the lease is sure again. */
+    void checkLease() {
+        if (isReading()) {
+            delivery().writabilityChanged();
         }
-        Delivery.Queued source = (Delivery.Queued) outgoing.source();
-        long end = uncertainUntil.marks().getOrDefault(source.broker(), StartPoint.UNKNOWN);
-        return end == StartPoint.UNKNOWN
-                ? outgoing.storedAtMillis() <= startMillis + CLOCK_MARGIN_MILLIS
-                : source.place() < end;
+    }
+
+    /** Whether the session has taken all known messages before a point. */
+    boolean hasPassed(StartPoint point) {
+        return (direct == null || direct.hasPassed(point))
+                && subscriptions.values().stream().allMatch(each -> each.hasPassed(point));
     }
 
     /** The messages that the session has not taken yet. */
@@ -179,14 +194,16 @@ final class QueueSession extends GroupSession {
      * @param now where new filters begin
      */
     private CompletionStage<Void> store(@Nullable QueueDefinition next, StartPoint now) {
-        Set<TopicFilter> before = subscriptionsOf(definition());
-        Set<TopicFilter> after = subscriptionsOf(next);
-        before.stream().filter(each -> !after.contains(each)).forEach(this::remove);
-        after.stream().filter(each -> !before.contains(each)).forEach(each -> add(each, now));
+        replace(subscriptionsOf(definition()), subscriptionsOf(next), now);
         if (content == null) {
             restartDirect(now);
         }
         return writer().flush().thenRun(() -> use(next));
+    }
+
+    private void replace(Collection<TopicFilter> before, Collection<TopicFilter> after, StartPoint now) {
+        before.stream().filter(each -> !after.contains(each)).forEach(this::remove);
+        after.stream().filter(each -> !before.contains(each)).forEach(each -> add(each, now));
     }
 
     private static Set<TopicFilter> subscriptionsOf(@Nullable QueueDefinition definition) {
@@ -255,6 +272,8 @@ final class QueueSession extends GroupSession {
 
     CompletionStage<Void> delete() {
         DeliveryReport.inflight(delivery()).forEach(unread -> delivery().pubComp(unread.packetId()));
+        repeats.marks().forEach(this::remove);
+        repeats = PossibleRepeats.NONE;
         return store(null, StartPoint.EARLIEST);
     }
 
@@ -282,9 +301,8 @@ final class QueueSession extends GroupSession {
 
     @Override
     void stopReading() {
-        StartPoint until = uncertainUntil;
-        if (content != null
-                && (until == null || subscriptions.values().stream().allMatch(each -> each.hasPassed(until)))) {
+        StartPoint until = repeats.before();
+        if (content != null && (until == null || hasPassed(until))) {
             writer().add(unsubscribed(QueueDefinition.IN_USE));
         }
         routed.forEach(loop.ports().routes()::remove);

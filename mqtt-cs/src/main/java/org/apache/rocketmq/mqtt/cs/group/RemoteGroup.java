@@ -190,9 +190,11 @@ final class RemoteGroup implements GroupConnection {
         onLost.run();
     }
 
-    /** The other gateway gives messages to a member here. Returns false if the request is for a gateway with the group. */
-    boolean handle(GroupCall call) {
-        if (call instanceof GroupCall.Give give) {
+    /** The holder gives messages to a member here. Returns false for other requests, and for those of a former holder. */
+    boolean handle(String caller, GroupCall call) {
+        if (!caller.equals(node)) {
+            return false;
+        } else if (call instanceof GroupCall.Give give) {
             find(give.member()).ifPresent(remote -> give(remote, give.entries()));
         } else if (call instanceof GroupCall.Dismiss dismiss) {
             find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());

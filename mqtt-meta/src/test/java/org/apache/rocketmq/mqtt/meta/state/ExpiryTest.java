@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -226,6 +232,48 @@ final class ExpiryTest extends StateTestBase {
     private void passTo(long millis) {
         writer.now = millis;
         writer.done("leader", new Command.ExpireNodes(0));
+    }
+
+    @Test
+    void limitForSessionsDoesNotEndAQueue() {
+        end(declare("durable", new QueueSettings(true, false, "", 0, 0)));
+        end(writer.claim("n1", "c", false, ClaimRequest.LONGEST, null).claim());
+
+        assertThat(writer.apply("leader", new Command.ExpireSessions(NEVER, 10)))
+                .isEqualTo(new Result.Expired(1));
+
+        assertThat(state.nextDueMillis()).isEqualTo(NEVER);
+        assertThat(claimQueue("durable").isPresent()).isTrue();
+    }
+
+    @Test
+    void temporaryQueuesExpireAfterTheEndOfTheirGateway() {
+        declare("expiring", new QueueSettings(true, false, "", 1_500, 0));
+        declare("exclusive", new QueueSettings(false, false, "owner", 0, 0));
+        declare("auto-delete", new QueueSettings(false, true, "", 0, 0));
+
+        writer.done("n1", new Command.LeaveNode("n1", 1));
+
+        for (long dueMillis : List.of(3_000L, 61_000L, 86_401_000L)) {
+            assertThat(state.nextDueMillis()).isEqualTo(dueMillis);
+            passTo(dueMillis);
+        }
+        assertThat(counts().sessions()).isZero();
+    }
+
+    private Claimed claimQueue(String name) {
+        return writer.claim("n1", QueueIds.sessionOf(name).value(), false, ClaimRequest.LONGEST, null);
+    }
+
+    private Claim declare(String name, QueueSettings settings) {
+        Claim claim = claimQueue(name).claim();
+        List<TopicFilter> marks = new QueueDefinition(settings, List.of(), List.of()).marks();
+        for (TopicFilter mark : marks) {
+            SessionChange marked =
+                    new SessionChange.Subscribed(mark, Qos.AT_MOST_ONCE, new QueueName("q"), StartPoint.EARLIEST);
+            writer.done("n1", new Command.WriteSession(claim, List.of(marked)));
+        }
+        return claim;
     }
 
     private @Nullable DueWill end(Claim claim) {

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
+import org.junit.jupiter.api.Test;
+
+/** Consumers of a named queue on several gateways. */
+final class QueueConsumersTest extends QueueTestBase {
+    private final User declarer = declare(DURABLE);
+
+    @Test
+    void consumersTakeMessagesInRotationUpToTheirWindows() {
+        User one = consumer(here, 1);
+        User two = consumer(there, 2);
+        User three = consumer(third, 2);
+
+        store("a", "1", "2", "3", "4", "5", "6", "7");
+
+        assertThat(one.received()).containsExactly("1");
+        assertThat(two.received()).containsExactly("2", "4");
+        assertThat(three.received()).containsExactly("3", "5");
+        two.member.acknowledge(two.held.remove());
+        assertThat(two.received()).containsExactly("6");
+    }
+
+    @Test
+    void backlogWaitsWithoutAHolderAndArrivesOnceThroughSeveralBindings() {
+        declarer.bind("b/+");
+        declarer.bind("+/x");
+        declarer.close();
+        store("b/x", "1", "2", "3");
+        store("c/x", "4");
+        store("b/y", "5");
+        store("b/x", "6", "7");
+        fakes.metadata.expireAll();
+
+        assertThat(requester(third).waiting(new QueueRequest.Count())).isEqualTo(7);
+        assertThat(consumer(there, 2).drain()).containsExactly("1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void returnedMessageComesFirstAndIsMarkedIfTheClientSawIt() {
+        User user = consumer(there, 1);
+        store("a", "1", "2");
+
+        user.member.giveBack(user.held.remove());
+        run();
+        user.member.requeue(user.held.remove());
+
+        assertThat(user.drain()).containsExactly("1", "1", "1 again", "2");
+    }
+
+    @Test
+    void rejectedMessageBecomesADeadLetter() {
+        User user = consumer(there, 1);
+        store("a", "1", "2");
+
+        GroupMessage rejected = user.held.remove();
+        user.member.bury(rejected, "rejected");
+
+        assertThat(user.drain()).containsExactly("1", "2");
+        assertThat(fakes.store.buried()).containsExactly(rejected.message());
+    }
+
+    @Test
+    void messagesOfAClosedConsumerGoToAnother() {
+        User one = consumer(there, 2);
+        store("a", "1", "2", "3");
+
+        one.close();
+
+        assertThat(consumer(third, 5).drain()).containsExactly("1 again", "2 again", "3");
+    }
+
+    @Test
+    void messagesOfASilentGatewayGoToAnother() {
+        consumer(there, 2);
+        store("a", "1", "2");
+        User other = consumer(third, 2);
+
+        running.remove(there);
+        passMillis(6_000);
+        running.add(there);
+
+        assertThat(other.drain()).containsExactly("1 again", "2 again");
+    }
+
+    @Test
+    void exclusiveConsumerExcludesThoseOfOtherGateways() {
+        User exclusive = new User(there, 5, true);
+        User other = consumer(third, 5);
+
+        store("a", "1", "2");
+
+        assertThat(other.isDismissed).isTrue();
+        assertThat(other.ask(new QueueRequest.Inspect()).result()).isEqualTo(Result.IN_USE);
+        assertThat(exclusive.drain()).containsExactly("1", "2");
+    }
+}
