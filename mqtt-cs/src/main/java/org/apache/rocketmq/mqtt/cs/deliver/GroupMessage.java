@@ -26,20 +26,10 @@ public record GroupMessage(
         long expiresAtMillis,
         boolean isRedelivered,
         long storedAtMillis) {
-    public GroupMessage(
-            Claim group,
-            int packetId,
-            Qos qos,
-            Delivery.Queued source,
-            Message message,
-            long expiresAtMillis,
-            boolean isRedelivered) {
-        this(group, packetId, qos, source, message, expiresAtMillis, isRedelivered, 0);
-    }
 
     public GroupMessage(
             Claim group, int packetId, Qos qos, Delivery.Queued source, Message message, long expiresAtMillis) {
-        this(group, packetId, qos, source, message, expiresAtMillis, false);
+        this(group, packetId, qos, source, message, expiresAtMillis, false, 0);
     }
 
     /** A message that expires as its publisher chose. */

@@ -51,6 +51,7 @@ sealed interface GroupCall {
      *
      * @param message null if the called gateway must read it from RocketMQ, or knows it
      * @param queue null if the group has only one
+     * @param storedAtMillis 0 unless the group is a named queue
      */
     record Entry(
             long epoch,
@@ -61,7 +62,8 @@ sealed interface GroupCall {
             long logPosition,
             @Nullable Message message,
             @Nullable QueueName queue,
-            boolean isRedelivered) {
+            boolean isRedelivered,
+            long storedAtMillis) {
 
         static Entry of(GroupMessage message, boolean withContent) {
             Delivery.Queued source = message.source();
@@ -74,7 +76,8 @@ sealed interface GroupCall {
                     source.place(),
                     withContent ? message.message() : null,
                     source.queue(),
-                    message.isRedelivered());
+                    message.isRedelivered(),
+                    message.storedAtMillis());
         }
 
         Delivery.Queued sourceIn(QueueName only) {

@@ -79,10 +79,6 @@ final class GroupDispatcher {
         this(output, distribution, clock, GroupMemory.ofSubscription());
     }
 
-    static GroupDispatcher ofQueue(Output output, LongSupplier clock) {
-        return ofQueue(output, clock, GroupMemory.Budget.ofGateway());
-    }
-
     static GroupDispatcher ofQueue(Output output, LongSupplier clock, GroupMemory.Budget budget) {
         return new GroupDispatcher(output, Distribution.ROUND_ROBIN, clock, GroupMemory.ofQueue(budget));
     }

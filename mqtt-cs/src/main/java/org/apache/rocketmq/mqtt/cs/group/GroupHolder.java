@@ -65,7 +65,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
     GroupHolder(
-            GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
+            GroupName name,
+            GroupServices loop,
+            GroupPeers peers,
+            GroupMemory.Budget budget,
+            Consumer<Boolean> onUsedElsewhere,
+            Runnable onLost) {
         this.name = name;
         this.loop = loop;
         this.executor = loop.executor();
@@ -74,7 +79,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         this.status = GroupStatus.idle(name);
         if (name.isQueue()) {
             QueueSession queue = new QueueSession(name, loop, this);
-            this.dispatcher = GroupDispatcher.ofQueue(this, loop::nanoTime);
+            this.dispatcher = GroupDispatcher.ofQueue(this, loop::nanoTime, budget);
             this.rules = new QueueRequests(queue, dispatcher);
             this.session = queue;
         } else {
@@ -94,6 +99,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void eachSecond() {
         changeRemote(remote::dropSilent);
+        dispatcher.checkMemory();
         rules.eachSecond();
         status = status.next(
                 dispatcher.members(),
@@ -199,6 +205,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void stop() {
         closed = true;
+        dispatcher.close();
         setUsedElsewhere(false);
         rules.close();
         if (timer != null) {

@@ -31,10 +31,10 @@ final class GroupProtocol {
             "reason", Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED));
 
     static final PeerService<GroupCall, GroupAnswer> SERVICE =
-            service(Peers.Service.GROUPS, Codec.implied(null), Codec.implied(false));
+            service(Peers.Service.GROUPS, Codec.implied(null), Codec.implied(false), Codec.implied(0L));
 
     static final PeerService<GroupCall, GroupAnswer> OF_QUEUES =
-            service(Peers.Service.QUEUES, TEXT.as(QueueName::new, QueueName::value), FLAG);
+            service(Peers.Service.QUEUES, TEXT.as(QueueName::new, QueueName::value), FLAG, I64);
 
     private static final Codec<QueueRequest> REQUEST = new Union<QueueRequest>("queue request")
             .add(1, QueueRequest.Inspect.class)
@@ -63,11 +63,11 @@ final class GroupProtocol {
 
     /** The codecs are for the fields that only named queues need. */
     private static PeerService<GroupCall, GroupAnswer> service(
-            Peers.Service kind, Codec<QueueName> queue, Codec<Boolean> flag) {
+            Peers.Service kind, Codec<QueueName> queue, Codec<Boolean> flag, Codec<Long> time) {
         Codec<GroupCall.Member> member = Codec.record(
                 GroupCall.Member.class, I64, QOS, I32, FLAG, Codec.record(OrderBy.class, TEXT), FLAG, flag);
         Codec<GroupCall.Entry> entry = Codec.record(
-                GroupCall.Entry.class, I64, I32, QOS, TEXT, I64, I64, PeerCodecs.MESSAGE.optional(), queue, flag);
+                GroupCall.Entry.class, I64, I32, QOS, TEXT, I64, I64, PeerCodecs.MESSAGE.optional(), queue, flag, time);
         return new PeerService<>(
                 kind,
                 new Union<GroupCall>("request")

@@ -163,7 +163,8 @@ abstract class GroupSession implements Outlet, SessionOwner {
                 (Delivery.Queued) outgoing.source(), // a group subscribes to queues, and to no retained messages
                 outgoing.message(),
                 expiresAtMillis,
-                isRedelivered));
+                isRedelivered,
+                outgoing.storedAtMillis()));
     }
 
     SessionChange unsubscribed(TopicFilter filter) {

@@ -252,7 +252,14 @@ final class RemoteGroup implements GroupConnection {
             // the other gateway gives no expired messages
             long expiresAt = Expiry.whileConnected(stored.get(), System.currentTimeMillis());
             remote.member.take(List.of(new GroupMessage(
-                    group, entry.packetId(), entry.qos(), source, stored.get(), expiresAt, entry.isRedelivered())));
+                    group,
+                    entry.packetId(),
+                    entry.qos(),
+                    source,
+                    stored.get(),
+                    expiresAt,
+                    entry.isRedelivered(),
+                    entry.storedAtMillis())));
         }
     }
 

@@ -31,7 +31,7 @@ final class GroupCallTest {
 
     private static final GroupName GROUP = new GroupName("ünit", new TopicFilter("a/+/#"));
     private static final Entry ENTRY =
-            new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", -64, 1L << 50, null, null, false);
+            new Entry(1L << 40, 65_535, Qos.EXACTLY_ONCE, "broker-a", -64, 1L << 50, null, null, false, 0);
     private static final Message MESSAGE =
             new Message(new TopicName("a/ü"), Payload.ofUtf8("content"), Qos.AT_LEAST_ONCE, true, new ClientId("c"));
     private static final PublishProperties PROPERTIES = new PublishProperties(
@@ -72,7 +72,7 @@ final class GroupCallTest {
     }
 
     private static Entry with(Message message) {
-        return new Entry(3, 4, Qos.AT_LEAST_ONCE, "b", 5, 6, message, null, false);
+        return new Entry(3, 4, Qos.AT_LEAST_ONCE, "b", 5, 6, message, null, false, 0);
     }
 
     @ParameterizedTest

@@ -54,6 +54,18 @@ final class QueueConsumersTest extends QueueTestBase {
     }
 
     @Test
+    void consumerElsewhereLearnsWhenAMessageWasStored() {
+        User user = consumer(there, 1);
+
+        store("a", "1");
+
+        GroupMessage message = user.held.element();
+        assertThat(message.storedAtMillis())
+                .isEqualTo(
+                        await(fakes.store.read(message.source())).orElseThrow().storedAtMillis());
+    }
+
+    @Test
     void rejectedMessageBecomesADeadLetter() {
         User user = consumer(there, 1);
         store("a", "1", "2");
