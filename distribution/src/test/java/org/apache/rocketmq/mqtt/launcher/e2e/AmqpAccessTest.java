@@ -14,9 +14,9 @@ import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.Delivery;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -70,11 +70,44 @@ final class AmqpAccessTest extends AmqpFixture {
 
         assertRefused(403, () -> consume(first, Map.of()));
         assertRefused(403, () -> channel.basicGet(first, true));
+        assertRefused(403, () -> channel.queueUnbind(first, "amq.topic", "closed.#"));
     }
 
-    private void assertRefused(int code, ThrowingCallable request) throws Exception {
-        assertThatThrownBy(request).hasStackTraceContaining("reply-code=" + code);
-        channel = open(factory());
+    @Test
+    void appliesRulesToABindingThatFollowsTheConsumer() throws Exception {
+        Channel other = open(encrypted(authority.client("other")));
+        other.queueDeclare(first, true, false, false, null);
+        BlockingQueue<Delivery> received = consume(first, Map.of());
+        other.queueBind(first, "amq.topic", first);
+        other.queueBind(first, "amq.topic", "closed." + first);
+        BlockingQueue<String> closed = new LinkedBlockingQueue<>();
+        channel.addShutdownListener(cause -> closed.add(cause.toString()));
+
+        device.publish(first, "1");
+        assertThat(next(received).getBody()).containsExactly('1');
+        device.publish("closed/" + first, "2");
+
+        assertThat(next(closed)).contains("reply-code=403");
+        assertThat(received).isEmpty();
+        assertThat(other.basicGet(first, true).getBody()).containsExactly('2');
+    }
+
+    @Test
+    void aForbiddenResponseTopicDoesNotCloseTheChannelOfTheService() throws Exception {
+        BlockingQueue<Delivery> requests = subscribe(first);
+        device.subscribe("closed/" + first).subscribe(first + "/last");
+        device.client
+                .publishWith()
+                .topic(first)
+                .responseTopic("closed/" + first)
+                .send();
+        Delivery request = next(requests);
+
+        publish("", request.getProperties().getReplyTo(), properties(), "answer");
+        publish("amq.topic", String.valueOf(headersOf(request).get("x-reply-to-topic")), properties(), "answer");
+        publish("amq.topic", first + ".last", properties(), "last");
+
+        assertThat(Device.payloadOf(device.next())).isEqualTo("last");
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alibaba.mqtt.server.util.Tools;
 import com.google.gson.JsonObject;
@@ -12,6 +13,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
+import com.rabbitmq.client.GetResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
@@ -32,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -153,6 +156,21 @@ abstract class AmqpFixture {
     void publish(String exchange, String key, BasicProperties.Builder properties, String body) throws Exception {
         channel.basicPublish(exchange, key, properties.build(), body.getBytes(UTF_8));
         channel.waitForConfirmsOrDie(PATIENCE_SECONDS * 1_000L);
+    }
+
+    /** Replaces the channel, which the refusal has closed. */
+    void assertRefused(int code, ThrowingCallable request) throws Exception {
+        assertThatThrownBy(request).hasStackTraceContaining("reply-code=" + code);
+        channel = open(factory());
+    }
+
+    /** Takes all messages of a queue. */
+    List<String> drain(String queue) throws IOException {
+        List<String> bodies = new ArrayList<>();
+        for (GetResponse got = channel.basicGet(queue, true); got != null; got = channel.basicGet(queue, true)) {
+            bodies.add(new String(got.getBody(), UTF_8));
+        }
+        return bodies;
     }
 
     static BasicProperties.Builder properties() {

@@ -12,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The behaviour of queues, with RabbitMQ's Java client. */
+@Tag(RocketMqUnderTest.ANY)
 final class AmqpQueuesTest extends AmqpFixture {
     @BeforeEach
     void declare() throws Exception {
@@ -97,22 +100,34 @@ final class AmqpQueuesTest extends AmqpFixture {
     }
 
     @Test
-    void anExclusiveQueueIsLockedAndEndsWithItsConnection() throws Exception {
-        String queue = channel.queueDeclare().getQueue();
-        assertThatThrownBy(() -> open(factory()).queueDeclarePassive(queue)).hasStackTraceContaining("reply-code=405");
-        channel.getConnection().close();
-        assertThatThrownBy(() -> open(factory()).queueDeclarePassive(queue)).hasStackTraceContaining("reply-code=404");
+    void keepsTheOrderOfAlternatingDeliveryModes() throws Exception {
+        List<String> sent = IntStream.range(0, 100).mapToObj(String::valueOf).toList();
+        for (int i = 0; i < sent.size(); i++) {
+            channel.basicPublish(
+                    "",
+                    first,
+                    properties().deliveryMode(1 + i % 2).build(),
+                    sent.get(i).getBytes(StandardCharsets.UTF_8));
+        }
+
+        assertThat(channel.waitForConfirms(PATIENCE_SECONDS * 1_000L)).isTrue();
+        assertThat(take(sent.size())).isEqualTo(sent);
     }
 
     @Test
-    void refusesWhatIsNotBuiltAndNamesTheAlternative() {
-        assertThatThrownBy(channel::txSelect)
-                .hasStackTraceContaining("reply-code=540")
-                .hasStackTraceContaining("publisher confirms");
-        assertThatThrownBy(() -> open(factory()).exchangeDeclare(first, "fanout"))
-                .hasStackTraceContaining("binding key #");
-        assertThatThrownBy(() -> open(factory()).queueDeclare("", false, true, true, Map.of("x-max-priority", 5)))
-                .hasStackTraceContaining("reply-code=406")
-                .hasStackTraceContaining("one queue for each priority");
+    void thePrefetchCountOfAChannelChangesForItsConsumersAndIgnoresGets() throws Exception {
+        send("1", "2", "3", "4", "5");
+        channel.basicQos(1, true);
+        channel.basicGet(first, false);
+        BlockingQueue<Delivery> received = new LinkedBlockingQueue<>();
+        channel.basicConsume(first, false, (tag, delivery) -> received.add(delivery), tag -> {});
+        assertThat(text(next(received))).isEqualTo("2");
+
+        channel.basicQos(2, true);
+        assertThat(text(next(received))).isEqualTo("3");
+        channel.close();
+
+        channel = open(factory());
+        assertThat(take(5)).containsExactly("1 again", "2 again", "3 again", "4", "5");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.channel;
 
+import java.util.List;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
@@ -9,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
@@ -26,6 +28,27 @@ record Access(Permissions permissions, Person person) {
                 permissions.publish(person, message.topic(), message.qos(), message.retain()),
                 "publish to",
                 message.topic().value());
+    }
+
+    boolean mayPublish(TopicName topic) {
+        return permissions.wouldPublish(person, topic, Qos.AT_LEAST_ONCE, false);
+    }
+
+    /** @param allowed filters that the rules have allowed; the queue may have had others before, or have others now */
+    boolean mayReceive(TopicName topic, List<TopicFilter> allowed) {
+        for (TopicFilter filter : allowed) {
+            if (filter.matches(topic)) {
+                return true;
+            }
+        }
+        return permissions.maySubscribe(person, new TopicFilter(topic.value()), Qos.AT_LEAST_ONCE);
+    }
+
+    void receive(TopicName topic, NamedQueues.Status queue) {
+        readAll(queue);
+        if (!mayReceive(topic, queue.definition().filters())) {
+            read(new TopicFilter(topic.value()));
+        }
     }
 
     void read(TopicFilter filter) {
@@ -47,8 +70,7 @@ record Access(Permissions permissions, Person person) {
 
     /** Publishers and consumers both declare their exchange, so either right is enough. */
     void declareExchange(String name) {
-        if (!permissions.wouldPublish(
-                person, AmqpException.checked(() -> Addresses.topicOf(name, "")), Qos.AT_LEAST_ONCE, false)) {
+        if (!mayPublish(AmqpException.checked(() -> Addresses.topicOf(name, "")))) {
             readExchange(name);
         }
     }

@@ -44,13 +44,16 @@ public final class AmqpChannel {
 
     private boolean isBusy;
     private boolean isProceeding;
-    private boolean isStopping;
+    private boolean hasClientClosed;
 
     /** No further method is accepted. */
     private boolean isEnding;
 
     /** Whether the gateway closes the channel, so that the client has the last word. */
     private boolean hasFailed;
+
+    /** The {@code close} of the gateway, until it is sent. */
+    private @Nullable Method unsentClose;
 
     /** The connection, as a channel sees it. */
     public interface Owner {
@@ -70,20 +73,22 @@ public final class AmqpChannel {
         this.queues = new QueueFlow(connection, output);
         this.publishes = new PublishFlow(connection, output, this::proceed, error -> fail(error, null));
         this.deliveries = new Deliveries(connection, output);
-        this.consumes = new ConsumeFlow(connection, output, deliveries);
+        this.consumes = new ConsumeFlow(connection, output, deliveries, fault -> failed(fault, null));
     }
 
     public void received(Command command) {
         Method method = command.method();
-        if (method instanceof Channel.Close) {
+        if (method instanceof Channel.Close && !hasClientClosed) {
+            hasClientClosed = true;
             afterEnd(() -> {
+                sendClose(); // after close-ok the client could not answer it
                 output.send(new Channel.CloseOk());
                 if (!hasFailed) {
                     owner.closed(number);
                 }
             });
-        } else if (method instanceof Channel.CloseOk && hasFailed) {
-            afterEnd(() -> owner.closed(number));
+        } else if (method instanceof Channel.CloseOk && hasFailed && unsentClose == null) {
+            owner.closed(number);
         } else if (isEnding) {
             LOG.trace("channel={} is closing, method={} dropped", number, method);
         } else if (waiting.isEmpty() && mayRun(method)) {
@@ -158,10 +163,7 @@ public final class AmqpChannel {
     private @Nullable CompletionStage<?> handle(Command command) {
         Method method = command.method();
         if (method instanceof Basic.Publish publish) {
-            // Without its confirm the client sends the message again, so a gateway that stops would store it twice.
-            return isStopping && publishes.confirms()
-                    ? null
-                    : publishes.publish(publish, command.content(), consumes.replyQueue());
+            return publishes.publish(publish, command.content(), consumes.replyQueue());
         } else if (method instanceof Basic.Ack ack) {
             settle(ack.getDeliveryTag(), ack.getMultiple(), Outcome.ACKNOWLEDGED);
         } else if (method instanceof Basic.Nack nack) {
@@ -174,7 +176,7 @@ public final class AmqpChannel {
         } else if (method instanceof Basic.RecoverAsync recover && recover.getRequeue()) {
             settle(0, true, Outcome.REQUEUED);
         } else if (method instanceof Basic.Qos qos) {
-            consumes.qos(qos);
+            return consumes.qos(qos);
         } else if (method instanceof AMQImpl.Confirm.Select select) {
             publishes.selectConfirms(select);
         } else if (method instanceof Channel.Flow flow && flow.getActive()) {
@@ -233,14 +235,14 @@ public final class AmqpChannel {
         consumes.sendWaiting();
     }
 
-    private void failed(Throwable fault, Method cause) {
+    private void failed(Throwable fault, @Nullable Method cause) {
         if (fault instanceof AmqpException error) {
             fail(error, cause);
         } else if (fault instanceof GatewayException) { // clients recover connections, but not channels
             LOG.warn(
                     "client={} {} failed: {}",
                     connection.session().id(),
-                    cause.protocolMethodName(),
+                    cause == null ? "basic.deliver" : cause.protocolMethodName(),
                     GatewayException.plainText(fault));
             fail(
                     ReplyCode.INTERNAL_ERROR.because(
@@ -262,11 +264,19 @@ public final class AmqpChannel {
             hasFailed = true;
             LOG.debug("client={} channel={} closed: {}", connection.session().id(), number, error.getMessage());
             connection.services().meters().count(error);
-            afterEnd(() -> output.send(new Channel.Close(
+            unsentClose = new Channel.Close(
                     error.code.number,
                     error.replyText(),
                     cause == null ? 0 : cause.protocolClassId(),
-                    cause == null ? 0 : cause.protocolMethodId())));
+                    cause == null ? 0 : cause.protocolMethodId());
+            afterEnd(this::sendClose);
+        }
+    }
+
+    private void sendClose() {
+        if (unsentClose != null) {
+            output.send(unsentClose);
+            unsentClose = null;
         }
     }
 
@@ -286,9 +296,9 @@ public final class AmqpChannel {
         return released;
     }
 
-    /** The gateway is about to close the connection. */
+    /** The gateway is about to close the connection. Publishing continues, because later acknowledgements may rely on it. */
     public void stop() {
-        isStopping = true;
+
         consumes.stop();
     }
 

@@ -16,6 +16,7 @@ public final class AmqpMeters {
     public final Gauge blocked;
     final Gauge consumers;
     final Counter returned;
+    final Counter expired;
     private final Map<ReplyCode, Counter> errors = new EnumMap<>(ReplyCode.class);
 
     public AmqpMeters(Meters meters) {
@@ -23,6 +24,7 @@ public final class AmqpMeters {
         blocked = new Gauge(meters, "mqtt_amqp_connections_blocked");
         consumers = new Gauge(meters, "mqtt_amqp_consumers");
         returned = meters.counter("mqtt_amqp_returned");
+        expired = meters.discard("message_expired");
         for (ReplyCode code : ReplyCode.values()) {
             errors.put(code, meters.counter("mqtt_amqp_errors", "code", Integer.toString(code.number)));
         }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.amqp.channel;
 
 import com.rabbitmq.client.impl.AMQImpl;
+import java.math.BigDecimal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,15 +32,26 @@ final class Arguments {
 
     /** By the beginning of the argument's name. */
     private static final Map<String, String> ALTERNATIVES = Map.of(
-            "x-dead-letter", "rejected messages are dead letters of the queue, see mqttctl",
-            "x-max-length", "x-message-ttl; a backlog costs no memory",
-            "x-overflow", "x-message-ttl; a backlog costs no memory",
-            "x-max-priority", "one queue for each priority",
-            "x-single-active", "an exclusive consumer",
-            "x-delivery-limit", "reject without requeue if redelivered is set",
-            "x-consumer-timeout", "the gateway's key amqpConsumerTimeoutSeconds",
-            "x-stream", "a RocketMQ consumer, or a replay over MQTT",
-            "alternate-exchange", "the mandatory flag");
+            "x-dead-letter",
+            "rejected messages are dead letters of the queue, see mqttctl",
+            "x-max-length",
+            "x-message-ttl; a backlog costs no memory",
+            "x-overflow",
+            "x-message-ttl; a backlog costs no memory",
+            "x-max-priority",
+            "one queue for each priority",
+            "x-priority",
+            "a higher prefetch count for the preferred consumer",
+            "x-single-active",
+            "an exclusive consumer",
+            "x-delivery-limit",
+            "reject without requeue if redelivered is set",
+            "x-consumer-timeout",
+            "the gateway's key amqpConsumerTimeoutSeconds",
+            "x-stream",
+            "a RocketMQ consumer, or a replay over MQTT",
+            "alternate-exchange",
+            "the mandatory flag");
 
     private Arguments() {}
 
@@ -64,11 +76,19 @@ final class Arguments {
             return 0;
         }
         Object value = arguments.get(name);
-        if (value instanceof Number number && number.longValue() > 0 && number.longValue() <= TEN_YEARS_MILLIS) {
+        if (value instanceof Number number
+                && isWhole(number)
+                && number.longValue() > 0
+                && number.longValue() <= TEN_YEARS_MILLIS) {
             return number.longValue();
         }
         throw ReplyCode.PRECONDITION_FAILED.because(
-                name + ": " + value + " (expected: a number of milliseconds, from 1 to ten years)");
+                name + ": " + value
+                        + " (expected: a whole number of milliseconds, from 1 to ten years; for no backlog, an auto-delete queue)");
+    }
+
+    private static boolean isWhole(Number number) {
+        return !(number instanceof Float || number instanceof Double || number instanceof BigDecimal);
     }
 
     static void allowNone(@Nullable Map<String, Object> arguments) {

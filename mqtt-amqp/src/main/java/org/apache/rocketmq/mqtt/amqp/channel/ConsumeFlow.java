@@ -7,12 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -25,36 +28,55 @@ final class ConsumeFlow {
     private final Queues queues;
     private final ChannelOutput output;
     private final Deliveries deliveries;
+    private final Consumer<Throwable> onFailure;
 
     /** By tag. The one that has waited longest for the channel's limit is the first. */
     private final Map<String, QueueConsumer> consumers = new LinkedHashMap<>();
 
     private @Nullable QueueConsumer ofReplies;
 
-    // 0: no limit
-    private int prefetchOfConsumer;
-    private int prefetchOfChannel;
+    private Prefetch prefetch = Prefetch.NONE;
 
     private boolean isStopped;
 
-    ConsumeFlow(ConnectionContext connection, ChannelOutput output, Deliveries deliveries) {
+    ConsumeFlow(
+            ConnectionContext connection, ChannelOutput output, Deliveries deliveries, Consumer<Throwable> onFailure) {
         this.connection = connection;
         this.queues = connection.queues();
         this.output = output;
         this.deliveries = deliveries;
+        this.onFailure = onFailure;
     }
 
     /** As in RabbitMQ, {@code global} means the channel; otherwise the count is for each later consumer. */
-    void qos(Basic.Qos method) {
+    CompletionStage<?> qos(Basic.Qos method) {
         if (method.getPrefetchSize() != 0) {
             throw ReplyCode.NOT_IMPLEMENTED.because("prefetch_size (expected: 0, and a prefetch count)");
-        } else if (method.getGlobal()) {
-            prefetchOfChannel = method.getPrefetchCount();
-        } else {
-            prefetchOfConsumer = method.getPrefetchCount();
         }
-        output.send(new Basic.QosOk());
-        sendWaiting();
+        int count = method.getPrefetchCount();
+        prefetch = method.getGlobal() ? prefetch.forChannel(count) : prefetch.forConsumer(count);
+        return Stages.all(List.copyOf(consumers.values()).stream()
+                        .map(this::adjustWindow)
+                        .toList())
+                .thenRun(() -> {
+                    output.send(new Basic.QosOk());
+                    sendWaiting();
+                });
+    }
+
+    /** Messages that are on their way return to the queue during the request, so that later ones do not overtake them. */
+    private CompletionStage<Void> adjustWindow(QueueConsumer consumer) {
+        if (!consumer.limitChannel(prefetch.ofChannel())) {
+            return CompletableFuture.completedStage(null);
+        }
+        QueueMember requests = queues.member(consumer.queue); // keeps the queue's session meanwhile
+        consumer.stop();
+        consumer.giveBackWaiting();
+        return requests.ask(new QueueRequest.Inspect()).thenRun(() -> {
+            if (!isStopped && !consumer.isDismissed) {
+                consumer.rejoin();
+            }
+        });
     }
 
     CompletionStage<?> consume(Basic.Consume method, String queue) {
@@ -77,9 +99,11 @@ final class ConsumeFlow {
         }
         bindings.forEach(queues.access::bind);
         return queues.declare(queue, new QueueSettings(true, false, "", 0, 0), true)
-                .thenCompose(declared -> Stages.all(bindings.stream()
-                        .map(filter -> queues.bind(queue, filter))
-                        .toList()));
+                .thenCompose(declared -> declared.definition().bindings().size() > 1 // its user has chosen others
+                        ? CompletableFuture.completedStage(null)
+                        : Stages.all(bindings.stream()
+                                .map(filter -> queues.bind(queue, filter))
+                                .toList()));
     }
 
     /** The channel gets a temporary queue. Its name replaces the reply address in requests. */
@@ -104,12 +128,14 @@ final class ConsumeFlow {
 
     private CompletionStage<QueueConsumer> start(Basic.Consume method, String queue, NamedQueues.Status status) {
         queues.countConsumer();
-        int prefetch = prefetchOfConsumer == 0 ? prefetchOfChannel : prefetchOfConsumer;
+
         QueueConsumer consumer = new QueueConsumer(
                 method, queue, status.definition().settings(), prefetch, connection.session(), this::changed);
         consumers.put(consumer.tag, consumer);
-        return consumer.member.ask(new QueueRequest.Inspect()).thenApply(answer -> {
-            queues.access.readAll(Queues.statusIn(answer, queue));
+        return consumer.member().ask(new QueueRequest.Inspect()).thenApply(answer -> {
+            NamedQueues.Status joined = Queues.statusIn(answer, queue);
+            queues.access.readAll(joined);
+            consumer.allowed = joined.definition().filters();
             if (answer.result() == QueueAnswer.Result.IN_USE) {
                 throw ReplyCode.ACCESS_REFUSED.because("queue '" + queue + "' in exclusive use");
             }
@@ -147,12 +173,37 @@ final class ConsumeFlow {
     }
 
     private boolean sendOne(QueueConsumer consumer) {
-        boolean isFull = consumer.acknowledges && prefetchOfChannel > 0 && deliveries.size() >= prefetchOfChannel;
+        boolean isFull = consumer.acknowledges && prefetch.isChannelFull(deliveries.ofConsumers());
         GroupMessage next = isStopped || isFull || !output.isWritable() ? null : consumer.next();
-        if (next != null) {
-            deliveries.deliver(consumer, next);
+        if (next == null) {
+            return false;
+        } else if (!queues.access.mayReceive(next.message().topic(), consumer.allowed)) {
+            checkBindings(consumer, next.message().topic());
+            return false;
         }
-        return next != null;
+        consumer.removeNext();
+        deliveries.deliver(consumer, next);
+        return true;
+    }
+
+    /** Another user may have bound the queue to topics that this one may not read. */
+    private void checkBindings(QueueConsumer consumer, TopicName topic) {
+        consumer.isInCheck = true;
+        PortCall.call(
+                connection.session().owner(),
+                () -> queues.ask(consumer.queue, new QueueRequest.Inspect()).thenAccept(status -> {
+                    queues.access.receive(topic, status);
+                    consumer.allowed = status.definition().filters();
+                }),
+                done -> {
+                    consumer.isInCheck = false;
+                    changed(consumer);
+                },
+                fault -> {
+                    if (consumers.containsValue(consumer) && !isStopped) {
+                        onFailure.accept(fault);
+                    }
+                });
     }
 
     CompletionStage<?> get(Basic.Get method, String queue) {
@@ -161,7 +212,7 @@ final class ConsumeFlow {
 
     private CompletionStage<Void> get(Basic.Get method, String queue, QueueMember member) {
         return member.get().thenCompose(got -> {
-            int waiting = QueueFlow.waitingIn(Queues.statusIn(got.answer(), queue));
+            NamedQueues.Status status = Queues.statusIn(got.answer(), queue);
             if (got.answer().result() == QueueAnswer.Result.OVER_LIMIT) {
                 throw ReplyCode.PRECONDITION_FAILED.because(
                         "too many unacknowledged messages of queue '" + queue + "' (expected: acknowledge some first)");
@@ -169,11 +220,22 @@ final class ConsumeFlow {
                 output.send(new Basic.GetEmpty(""));
             } else if (output.isMuted()) {
                 member.giveBack(got.message());
-            } else if (!deliveries.answerGet(member, got.message(), !method.getNoAck(), waiting)) {
+            } else if (!deliveries.answerGet(
+                    member, allowed(got.message(), member, status), !method.getNoAck(), QueueFlow.waitingIn(status))) {
                 return get(method, queue, member);
             }
             return CompletableFuture.completedStage(null);
         });
+    }
+
+    private GroupMessage allowed(GroupMessage message, QueueMember member, NamedQueues.Status queue) {
+        try {
+            queues.access.receive(message.message().topic(), queue);
+            return message;
+        } catch (AmqpException e) {
+            member.giveBack(message);
+            throw e;
+        }
     }
 
     CompletionStage<?> cancel(Basic.Cancel method) {

@@ -22,6 +22,7 @@ final class Deliveries {
     private final Map<Long, Sent> unanswered = new LinkedHashMap<>();
 
     private long lastTag;
+    private int ofConsumers;
 
     enum Outcome {
         ACKNOWLEDGED,
@@ -43,14 +44,16 @@ final class Deliveries {
     }
 
     void deliver(QueueConsumer consumer, GroupMessage message) {
+        Sent sent = new Sent(message, consumer.member(), consumer, connection.nanoTime());
+        if (message.hasExpired()) { // it has waited for room at the client
+            connection.services().meters().expired.increment();
+            finish(sent, Outcome.ACKNOWLEDGED);
+            return;
+        }
         AmqpMessage content = contentOf(message);
         Method method = new Basic.Deliver(
                 consumer.tag, lastTag + 1, message.isRedelivered(), content.exchange(), content.routingKey());
-        boolean unused = send(
-                method,
-                content,
-                new Sent(message, consumer.member, consumer, connection.nanoTime()),
-                consumer.acknowledges);
+        boolean unused = send(method, content, sent, consumer.acknowledges);
     }
 
     /** Returns false if the message cannot be sent, and has become a dead letter. */
@@ -62,7 +65,9 @@ final class Deliveries {
     }
 
     private AmqpMessage contentOf(GroupMessage message) {
-        return connection.host().toSend(message, System.currentTimeMillis());
+        return connection
+                .host()
+                .toSend(DeniedReplies.redirect(message, connection.queues().access), System.currentTimeMillis());
     }
 
     private boolean send(Method method, AmqpMessage content, Sent sent, boolean needsAnswer) {
@@ -74,6 +79,7 @@ final class Deliveries {
         connection.session().delivered(sent.message.message(), needsAnswer);
         if (needsAnswer) {
             unanswered.put(lastTag, sent);
+            ofConsumers += sent.consumer == null ? 0 : 1;
         } else {
             finish(sent, Outcome.ACKNOWLEDGED);
         }
@@ -104,6 +110,7 @@ final class Deliveries {
     }
 
     private void settle(Sent sent, Outcome outcome) {
+        ofConsumers -= sent.consumer == null ? 0 : 1;
         connection.session().settled(outcome == Outcome.ACKNOWLEDGED);
         finish(sent, outcome);
     }
@@ -118,6 +125,11 @@ final class Deliveries {
             case REJECTED -> sent.member.bury(sent.message, "rejected by an AMQP consumer");
             case TOO_LARGE -> sent.member.bury(sent.message, "its properties exceed frame_max of an AMQP consumer");
         }
+    }
+
+    /** Without the messages of {@code basic.get}, to which no prefetch count applies. */
+    int ofConsumers() {
+        return ofConsumers;
     }
 
     int size() {

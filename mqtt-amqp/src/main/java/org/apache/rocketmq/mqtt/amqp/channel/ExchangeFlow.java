@@ -11,25 +11,17 @@ import org.apache.rocketmq.mqtt.cs.group.QueueRequest;
 
 /** Answers the methods of the class {@code exchange}. */
 record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) {
-    static final String RESERVED = "amq.";
-
-    static void refuseDefault(String name) {
-        if (name.isEmpty()) {
-            throw ReplyCode.ACCESS_REFUSED.because("operation not permitted on the default exchange");
-        }
-    }
-
     private static void refuseReserved(String name) {
-        if (name.startsWith(RESERVED)) {
+        if (Names.isReserved(name)) {
             throw ReplyCode.ACCESS_REFUSED.because("exchange name '" + name + "' contains reserved prefix 'amq.*'");
         }
     }
 
     CompletionStage<?> declare(AMQImpl.Exchange.Declare method) {
-        refuseDefault(method.getExchange());
+        String name = Names.ofExchange(method.getExchange());
         CompletionStage<?> declared = method.getPassive()
-                ? queues.onLoop(services.exchanges().require(method.getExchange()))
-                : declare(method.getExchange(), wantedBy(method));
+                ? queues.onLoop(services.exchanges().require(name))
+                : declare(name, wantedBy(method));
         return declared.thenRun(() -> output.answer(method.getNowait(), new AMQImpl.Exchange.DeclareOk()));
     }
 
@@ -66,8 +58,7 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
 
     /** The bindings go first, so that a client can repeat the method after a failure. */
     CompletionStage<?> delete(AMQImpl.Exchange.Delete method) {
-        String name = method.getExchange();
-        refuseDefault(name);
+        String name = Names.ofExchange(method.getExchange());
         refuseReserved(name);
         queues.access.readExchange(name);
         return queues.onLoop(services.queues().bindingsOf(name))

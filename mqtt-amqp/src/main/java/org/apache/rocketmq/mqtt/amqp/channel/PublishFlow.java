@@ -96,8 +96,17 @@ final class PublishFlow {
     private void store(AmqpMessage sent, boolean isMandatory) {
         Message message = AmqpException.checked(
                 () -> connection.host().toMessage(sent, session.id(), System.currentTimeMillis()));
-        connection.queues().access.publish(message);
         long number = confirms ? ++lastNumber : 0;
+        if (message.topic().equals(DeniedReplies.TOPIC)) {
+            session.permissions()
+                    .unsupported(
+                            session.id(),
+                            message.topic().value(),
+                            "this user may not publish to the reply address of the request");
+            confirm(number); // many clients close the channel after a nack
+            return;
+        }
+        connection.queues().access.publish(message);
         if (isMandatory && isUnroutable(message.topic())) {
             connection.services().meters().returned.increment();
             if (output.send(new Basic.Return(AMQP.NO_ROUTE, "NO_ROUTE", sent.exchange(), sent.routingKey()), sent)) {
@@ -110,6 +119,7 @@ final class PublishFlow {
         storing++;
         session.publish(
                 message,
+                confirms,
                 () -> {
                     confirm(number);
                     finished();

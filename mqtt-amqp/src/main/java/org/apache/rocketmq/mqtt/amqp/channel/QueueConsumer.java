@@ -4,10 +4,12 @@ package org.apache.rocketmq.mqtt.amqp.channel;
 import com.rabbitmq.client.impl.AMQImpl;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -16,14 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /** One consumer, with the messages that its queue has given it and the client has not answered. Event loop only. */
 final class QueueConsumer {
-    /** The window without a prefetch count, and the largest one, so that a consumer leaves messages for others. */
-    static final int MAX_WINDOW = 2_000;
 
     final String tag;
     final String queue;
     final QueueSettings settings;
     final boolean acknowledges;
-    final QueueMember member;
+    private final boolean isExclusive;
+    private final ServiceSession session;
+    private final Runnable changed;
+    private Prefetch prefetch;
+    private QueueMember member;
 
     /** Not sent yet; at most one window. */
     private final ArrayDeque<GroupMessage> waiting = new ArrayDeque<>();
@@ -36,26 +40,53 @@ final class QueueConsumer {
 
     boolean isDismissed;
 
+    /** The filters of the queue when the rules last allowed them. */
+    List<TopicFilter> allowed = List.of();
+
+    /** Whether the next message waits for the rules. */
+    boolean isInCheck;
+
     /** @param onChange called when the consumer has a new message, or is dismissed */
     QueueConsumer(
             AMQImpl.Basic.Consume method,
             String queue,
             QueueSettings settings,
-            int prefetch,
+            Prefetch prefetch,
             ServiceSession session,
             Consumer<QueueConsumer> onChange) {
         this.tag = method.getConsumerTag().isEmpty() ? Queues.generatedName("amq.ctag-") : method.getConsumerTag();
         this.queue = queue;
         this.settings = settings;
         this.acknowledges = !method.getNoAck();
-        int window = acknowledges && prefetch > 0 ? Math.min(prefetch, MAX_WINDOW) : MAX_WINDOW;
-        Runnable changed = () -> onChange.accept(this);
-        this.member = session.join(
+        this.isExclusive = method.getExclusive();
+        this.session = session;
+        this.prefetch = acknowledges ? prefetch : Prefetch.NONE;
+        this.changed = () -> onChange.accept(this);
+        this.member = join();
+    }
+
+    QueueMember member() {
+        return member;
+    }
+
+    /** Returns whether the consumer needs another window, which only {@link #rejoin} gives it. */
+    boolean limitChannel(int count) {
+        prefetch = acknowledges ? prefetch.forChannel(count) : prefetch;
+        return prefetch.window() != member.window();
+    }
+
+    /** To be called after {@link #stop}. The former member stays until the client has answered its messages. */
+    void rejoin() {
+        member = join();
+    }
+
+    private QueueMember join() {
+        return session.join(
                 queue,
                 new QueueMember.Role(
                         session.id(),
-                        window,
-                        method.getExclusive(),
+                        prefetch.window(),
+                        isExclusive,
                         message -> {
                             add(message);
                             PortCall.run(changed, session.owner());
@@ -75,10 +106,14 @@ final class QueueConsumer {
         }
     }
 
-    /** Removes the next message; null if there is none, or the client has its prefetch count. */
+    /** The next message; null if there is none, or the client has its prefetch count. */
     @Nullable
     GroupMessage next() {
-        return isStarted && held.size() - waiting.size() < member.window() ? waiting.poll() : null;
+        return isStarted && !isInCheck && held.size() - waiting.size() < member.window() ? waiting.peek() : null;
+    }
+
+    void removeNext() {
+        waiting.remove();
     }
 
     void settled(GroupMessage message) {
@@ -92,7 +127,9 @@ final class QueueConsumer {
 
     void giveBackWaiting() {
         while (!waiting.isEmpty()) {
-            member.giveBack(waiting.remove());
+            GroupMessage next = waiting.remove();
+            settled(next);
+            member.giveBack(next);
         }
     }
 }

@@ -32,7 +32,8 @@ final class QueueFlow {
     }
 
     /** The empty name stands for the queue that was declared last. */
-    String resolve(String name) {
+    String resolve(String sent) {
+        String name = Names.withoutLineBreaks(sent);
         if (name.isEmpty() && lastDeclared.isEmpty()) {
             throw ReplyCode.NOT_FOUND.because("no previously declared queue");
         }
@@ -48,14 +49,14 @@ final class QueueFlow {
             output.answer(method.getNowait(), new Queue.DeclareOk(DIRECT_REPLIES, 0, 1));
             return CompletableFuture.completedStage(null);
         }
-        boolean isGenerated = method.getQueue().isEmpty() && !method.getPassive();
+        boolean isGenerated = Names.withoutLineBreaks(method.getQueue()).isEmpty() && !method.getPassive();
         String name = isGenerated ? Queues.generatedName(GENERATED) : resolve(method.getQueue());
         CompletionStage<NamedQueues.Status> declared = method.getPassive()
                 ? queues.require(name).thenCompose(found -> queues.ask(name, new QueueRequest.Count()))
                 : queues.declare(
                         name,
                         Arguments.settingsOf(method, connection.session().id()),
-                        isGenerated || !name.startsWith(ExchangeFlow.RESERVED));
+                        isGenerated || !Names.isReserved(name));
         return declared.thenAccept(status -> {
             lastDeclared = name;
             output.answer(method.getNowait(), new Queue.DeclareOk(name, waitingIn(status), status.consumers()));
@@ -65,21 +66,21 @@ final class QueueFlow {
     CompletionStage<?> bind(Queue.Bind method) {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
-        ExchangeFlow.refuseDefault(method.getExchange());
+        String source = Names.ofExchange(method.getExchange());
         Arguments.allowNone(method.getArguments());
-        return queues.onLoop(connection.services().exchanges().require(method.getExchange()))
-                .thenCompose(exchange -> queues.bind(name, filterOf(method.getExchange(), exchange, key)))
+        return queues.onLoop(connection.services().exchanges().require(source))
+                .thenCompose(exchange -> queues.bind(name, filterOf(source, exchange, key)))
                 .thenRun(() -> output.answer(method.getNowait(), new Queue.BindOk()));
     }
 
     CompletionStage<?> unbind(Queue.Unbind method) {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
-        ExchangeFlow.refuseDefault(method.getExchange());
-        return queues.onLoop(connection.services().exchanges().find(method.getExchange()))
+        String source = Names.ofExchange(method.getExchange());
+        return queues.onLoop(connection.services().exchanges().find(source))
                 .thenCompose(exchange -> exchange.isEmpty()
                         ? CompletableFuture.completedStage(null)
-                        : queues.unbind(name, filterOf(method.getExchange(), exchange.get(), key)))
+                        : queues.unbind(name, filterOf(source, exchange.get(), key)))
                 .thenRun(() -> output.send(new Queue.UnbindOk()));
     }
 

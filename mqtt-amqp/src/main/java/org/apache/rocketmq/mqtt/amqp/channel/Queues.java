@@ -89,12 +89,18 @@ public final class Queues {
 
     /** The gateway of the owner may have crashed. */
     private CompletionStage<Optional<Status>> deleteIfOrphaned(String name, QueueSettings settings) {
-        return onLoop(services.queues().isConnected(settings.owner())).thenCompose(isConnected -> {
-            if (isConnected) {
-                throw locked(name);
-            }
-            return delete(name, new QueueRequest.Delete(false, false, settings)).thenApply(done -> Optional.empty());
-        });
+        return onLoop(services.queues()
+                        .isConnected(
+                                settings.owner(),
+                                session::reaches,
+                                session.owner().executor()))
+                .thenCompose(isConnected -> {
+                    if (isConnected) {
+                        throw locked(name);
+                    }
+                    return delete(name, new QueueRequest.Delete(false, false, settings))
+                            .thenApply(done -> Optional.empty());
+                });
     }
 
     CompletionStage<Status> require(String name) {
@@ -160,6 +166,7 @@ public final class Queues {
 
     /** Does nothing if there is no such binding. */
     CompletionStage<Void> unbind(String name, TopicFilter filter) {
+        access.read(filter);
         return find(name)
                 .thenCompose(found ->
                         found.filter(queue -> queue.definition().bindings().contains(filter))

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
@@ -30,7 +31,7 @@ public final class Exchanges {
 
     private final Bookmarks bookmarks;
     private final AtomicLong loadedAt = new AtomicLong(System.nanoTime());
-    private volatile Set<String> known = Set.of();
+    private final Set<String> known = ConcurrentHashMap.newKeySet();
 
     public Exchanges(Bookmarks bookmarks) {
         this.bookmarks = bookmarks;
@@ -54,23 +55,29 @@ public final class Exchanges {
 
     private CompletionStage<Map<String, Long>> load() {
         return bookmarks.load(PREFIX).thenApply(all -> {
-            known = Set.copyOf(all.keySet());
+            known.retainAll(all.keySet());
+            known.addAll(all.keySet());
             return all;
         });
     }
 
     public CompletionStage<Optional<Exchange>> find(String name) {
-        return BUILT_IN.containsKey(name)
-                ? CompletableFuture.completedStage(Optional.of(BUILT_IN.get(name)))
-                : load().thenApply(all ->
-                        Optional.ofNullable(all.get(PREFIX + name)).map(Exchange::of));
+        if (BUILT_IN.containsKey(name)) {
+            return CompletableFuture.completedStage(Optional.of(BUILT_IN.get(name)));
+        }
+        String key = PREFIX + name;
+        return bookmarks.load(key).thenApply(found -> {
+            known.addAll(found.keySet());
+            return Optional.ofNullable(found.get(key)).map(Exchange::of);
+        });
     }
 
     /** Fails with an {@link AmqpException} if there is no such exchange. */
     public CompletionStage<Exchange> require(String name) {
         return find(name)
                 .thenApply(found -> found.orElseThrow(() -> ReplyCode.NOT_FOUND.because(
-                        "no exchange '" + name + "' (expected: amq.topic, amq.direct, or a declared exchange)")));
+                        "no exchange '" + name + "' (expected: amq.topic, amq.direct, or a declared exchange"
+                                + (name.equals("amq.fanout") ? " of type topic, with the binding key #)" : ")"))));
     }
 
     /** Returns the exchange with this name, which may have been declared differently before. */
@@ -84,11 +91,11 @@ public final class Exchanges {
             }
             return bookmarks
                     .saveIf(Map.of(key, -1L), Map.of(key, wanted.stored()))
-                    .thenCompose(isFirst -> require(name));
+                    .thenCompose(isFirst -> isFirst ? CompletableFuture.completedStage(wanted) : require(name));
         });
     }
 
     public CompletionStage<?> delete(String name) {
-        return bookmarks.saveIf(Map.of(), Map.of(PREFIX + name, -1L)).thenCompose(done -> load());
+        return bookmarks.saveIf(Map.of(), Map.of(PREFIX + name, -1L)).thenRun(() -> known.remove(PREFIX + name));
     }
 }

@@ -3,14 +3,18 @@ package org.apache.rocketmq.mqtt.amqp.topology;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
@@ -19,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the stored sessions of all queues, without claiming them. Any thread. */
 public final class QueueDirectory {
     private static final int PAGE = 1_000;
+    private static final int LEASE_WAIT_SECONDS = 30;
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClientDirectory sessions;
@@ -89,8 +94,25 @@ public final class QueueDirectory {
         }
     }
 
-    /** Whether the owner of an exclusive queue is connected to any gateway. */
-    public CompletionStage<Boolean> isConnected(String owner) {
-        return sessions.find(new ClientId(owner)).thenApply(Optional::isPresent);
+    /**
+     * Whether the owner of an exclusive queue is connected to any gateway. If that gateway is not reached, waits for the end
+     * of its lease: clients recover sooner after a crash, and declare their queues only once.
+     */
+    public CompletionStage<Boolean> isConnected(
+            String owner, Predicate<String> isReached, ScheduledExecutorService timer) {
+        Executor later = task -> {
+            Future<?> unused = timer.schedule(task, 1, TimeUnit.SECONDS);
+        };
+        return isConnected(new ClientId(owner), isReached, later, LEASE_WAIT_SECONDS);
+    }
+
+    private CompletionStage<Boolean> isConnected(
+            ClientId owner, Predicate<String> isReached, Executor later, int repeats) {
+        return sessions.find(owner).thenCompose(found -> {
+            String gateway = found.map(each -> each.entry().node()).orElse(null);
+            return gateway == null || isReached.test(gateway) || repeats == 0
+                    ? CompletableFuture.completedStage(gateway != null)
+                    : Stages.start(() -> isConnected(owner, isReached, later, repeats - 1), later);
+        });
     }
 }

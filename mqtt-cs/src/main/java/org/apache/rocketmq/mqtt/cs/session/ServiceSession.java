@@ -5,7 +5,9 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -115,6 +117,12 @@ public final class ServiceSession {
         return new QueueMember(node.groups(), loop.forGroups(), queue, role);
     }
 
+    /** Whether a gateway is this one, or is connected to it. Any thread. */
+    public boolean reaches(String gateway) {
+        return gateway.equals(node.ports().nodes().self())
+                || node.ports().peers().isLinked(gateway);
+    }
+
     /** False if it is certain that no queue or subscription gets messages of a topic. */
     public boolean mayHaveReceivers(TopicName topic) {
         List<TopicFilter> found = new ArrayList<>(1);
@@ -122,8 +130,12 @@ public final class ServiceSession {
         return !found.isEmpty() || !node.ports().nodes().isLeaseSure();
     }
 
-    /** Stores a message that the {@link #permissions} allow. Stops reading from the client while that is necessary. */
-    public void publish(Message message, Runnable onStored, Consumer<Throwable> onFailure) {
+    /**
+     * Stores a message that the {@link #permissions} allow. Stops reading from the client while that is necessary.
+     *
+     * @param isConfirmed whether the client is told of success, so that QoS 0 must be stored as safely as QoS 1
+     */
+    public void publish(Message message, boolean isConfirmed, Runnable onStored, Consumer<Throwable> onFailure) {
         int size = message.topic().value().length() + message.payload().size();
         rate.add(size, loop.executor().ticker().nanoTime());
         if (rateLimiter != null) {
@@ -135,9 +147,13 @@ public final class ServiceSession {
         trace(TraceStep.Kind.RECEIVED, message);
         int weight = message.weight();
         requests.add(weight);
+        PublishStore.Attempt attempt = isConfirmed && message.qos() == Qos.AT_MOST_ONCE
+                ? new ConfirmedAttempt(
+                        UUID.randomUUID().toString(), node.ports().pauses().now())
+                : null;
         PortCall.call(
                 owner(),
-                () -> node.store().store(message, origin, null, history),
+                () -> node.store().store(message, origin, attempt, history),
                 stored -> {
                     requests.answered(weight);
                     onStored.run();
@@ -211,6 +227,22 @@ public final class ServiceSession {
                 true,
                 0,
                 slot.connectedAtMillis);
+    }
+
+    /** With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue. */
+    private record ConfirmedAttempt(String key, long receivedAt) implements PublishStore.Attempt {
+        @Override
+        public boolean mayBeStored() {
+            return false;
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            return true;
+        }
+
+        @Override
+        public void finished() {}
     }
 
     private final class View implements ClientView {
