@@ -132,6 +132,8 @@ final class AmqpTopologyTest extends AmqpFixture {
                 .hasStackTraceContaining("publisher confirms");
         assertThatThrownBy(() -> open(factory()).exchangeDeclare(first, "fanout"))
                 .hasStackTraceContaining("binding key #");
+        assertThatThrownBy(() -> open(factory()).queueBind(first, "amq.match", "", Map.of("x-match", "any")))
+                .hasStackTraceContaining("words of the key");
         assertThatThrownBy(() -> open(factory()).queueDeclare("", false, true, true, Map.of("x-max-priority", 5)))
                 .hasStackTraceContaining("reply-code=406")
                 .hasStackTraceContaining("one queue for each priority");

@@ -38,6 +38,7 @@ final class DeniedReplies {
                 request.source(),
                 changed,
                 request.expiresAtMillis(),
-                request.isRedelivered());
+                request.isRedelivered(),
+                request.storedAtMillis());
     }
 }

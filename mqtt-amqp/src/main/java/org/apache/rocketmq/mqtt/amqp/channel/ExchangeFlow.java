@@ -28,8 +28,8 @@ record ExchangeFlow(Queues queues, AmqpServices services, ChannelOutput output) 
     private static Exchange wantedBy(AMQImpl.Exchange.Declare method) {
         String type = method.getType();
         if (!type.equals("topic") && !type.equals("direct")) {
-            throw ReplyCode.NOT_IMPLEMENTED.because("exchange type '" + type
-                    + "' (expected: direct or topic; for fanout, a topic exchange with the binding key #)");
+            throw ReplyCode.NOT_IMPLEMENTED.because(
+                    "exchange type '" + type + "' (expected: " + Exchange.alternativeTo(type) + ")");
         } else if (method.getInternal()) {
             throw ReplyCode.NOT_IMPLEMENTED.because(
                     "internal exchanges (expected: bind queues to an ordinary exchange)");

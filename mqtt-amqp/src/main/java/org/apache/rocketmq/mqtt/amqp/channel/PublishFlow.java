@@ -65,7 +65,7 @@ final class PublishFlow {
         AmqpMessage message = new AmqpMessage(
                 method.getExchange(),
                 method.getRoutingKey(),
-                checked(content.properties(), replyQueue),
+                withReplyQueue(withCheckedUser(content.properties()), replyQueue),
                 content.body().bytes());
 
         Exchanges exchanges = connection.services().exchanges();
@@ -79,12 +79,20 @@ final class PublishFlow {
                 .thenRun(() -> store(message, method.getMandatory()));
     }
 
-    private AMQP.BasicProperties checked(AMQP.BasicProperties properties, @Nullable String replyQueue) {
+    /** Consumers trust {@code user-id}, so that of an anonymous client is removed. */
+    private AMQP.BasicProperties withCheckedUser(AMQP.BasicProperties properties) {
         String user = session.client().person().user();
-        if (properties.getUserId() != null && !properties.getUserId().equals(user)) {
-            throw ReplyCode.PRECONDITION_FAILED.because("user_id property set to '" + properties.getUserId()
-                    + "' but authenticated user was '" + user + "'");
-        } else if (!QueueFlow.DIRECT_REPLIES.equals(properties.getReplyTo())) {
+        if (properties.getUserId() == null || properties.getUserId().equals(user)) {
+            return properties;
+        } else if (user.isEmpty()) {
+            return properties.builder().userId(null).build();
+        }
+        throw ReplyCode.PRECONDITION_FAILED.because(
+                "user_id property set to '" + properties.getUserId() + "' but authenticated user was '" + user + "'");
+    }
+
+    private static AMQP.BasicProperties withReplyQueue(AMQP.BasicProperties properties, @Nullable String replyQueue) {
+        if (!QueueFlow.DIRECT_REPLIES.equals(properties.getReplyTo())) {
             return properties;
         } else if (replyQueue == null) {
             throw ReplyCode.PRECONDITION_FAILED.because("fast reply consumer does not exist (expected: consume "

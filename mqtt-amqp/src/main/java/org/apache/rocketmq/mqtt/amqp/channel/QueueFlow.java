@@ -67,9 +67,12 @@ final class QueueFlow {
         String name = resolve(method.getQueue());
         String key = keyOf(method.getQueue(), method.getRoutingKey());
         String source = Names.ofExchange(method.getExchange());
-        Arguments.allowNone(method.getArguments());
+
         return queues.onLoop(connection.services().exchanges().require(source))
-                .thenCompose(exchange -> queues.bind(name, filterOf(source, exchange, key)))
+                .thenCompose(exchange -> {
+                    Arguments.allowNone(method.getArguments());
+                    return queues.bind(name, filterOf(source, exchange, key));
+                })
                 .thenRun(() -> output.answer(method.getNowait(), new Queue.BindOk()));
     }
 

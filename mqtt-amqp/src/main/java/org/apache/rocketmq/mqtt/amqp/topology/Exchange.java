@@ -20,4 +20,14 @@ public record Exchange(boolean isTopic, boolean isDurable, boolean isAutoDelete)
     public String toString() {
         return "type=" + (isTopic ? "topic" : "direct") + " durable=" + isDurable + " auto_delete=" + isAutoDelete;
     }
+
+    /** What a client can use in place of another type of exchange. */
+    public static String alternativeTo(String type) {
+        return switch (type) {
+            case "fanout" -> "a topic exchange with the binding key #";
+            case "headers", "match" -> "a topic exchange, with the values as words of the key";
+            case "x-delayed-message" -> "amq.topic with the key $delayed/SECONDS/TOPIC";
+            default -> "a declared direct or topic exchange";
+        };
+    }
 }

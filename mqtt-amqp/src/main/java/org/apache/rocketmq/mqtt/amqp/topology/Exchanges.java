@@ -75,9 +75,8 @@ public final class Exchanges {
     /** Fails with an {@link AmqpException} if there is no such exchange. */
     public CompletionStage<Exchange> require(String name) {
         return find(name)
-                .thenApply(found -> found.orElseThrow(() -> ReplyCode.NOT_FOUND.because(
-                        "no exchange '" + name + "' (expected: amq.topic, amq.direct, or a declared exchange"
-                                + (name.equals("amq.fanout") ? " of type topic, with the binding key #)" : ")"))));
+                .thenApply(found -> found.orElseThrow(() -> ReplyCode.NOT_FOUND.because("no exchange '" + name
+                        + "' (expected: " + Exchange.alternativeTo(name.replace("amq.", "")) + ")")));
     }
 
     /** Returns the exchange with this name, which may have been declared differently before. */
