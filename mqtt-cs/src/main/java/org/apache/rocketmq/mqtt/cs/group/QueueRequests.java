@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryReport;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer.Result;
@@ -131,7 +132,7 @@ final class QueueRequests implements GroupRules {
         } else if (request instanceof QueueRequest.Delete delete) {
             return delete(queue, delete);
         } else if (request instanceof QueueRequest.Get) {
-            return get(member);
+            return afterKnownMessages().thenCompose(done -> get(member)); // consumers with room come first
         }
         return session.count().thenApply(unread -> answerOf(Result.DONE, unread.messages()));
     }
@@ -225,13 +226,19 @@ final class QueueRequests implements GroupRules {
     }
 
     private CompletionStage<QueueAnswer> get(GroupMember member) {
-        if (dispatcher.held() >= GroupSession.MAX_IN_FLIGHT || !dispatcher.startAsking(member)) {
+        if (isClosed) {
+            return QueueAnswer.again();
+        } else if (dispatcher.held() >= GroupSession.MAX_IN_FLIGHT || !dispatcher.startAsking(member)) {
             return estimated(Result.OVER_LIMIT);
         }
         StartPoint known = session.queues.recentPoint();
+        return afterKnownMessages().thenCompose(done -> answerGet(dispatcher.stopAsking(member), known));
+    }
+
+    private CompletionStage<Void> afterKnownMessages() {
         CompletableFuture<Void> read = new CompletableFuture<>();
-        session.delivery().afterKnownMessages(() -> read.complete(null));
-        return read.thenComposeAsync(done -> answerGet(dispatcher.stopAsking(member), known), session.executor());
+        session.delivery().afterKnownMessages(() -> PortCall.execute(session.executor(), () -> read.complete(null)));
+        return read;
     }
 
     /** Services take the queue for drained after EMPTY or a count of 0, so a slow broker must cause neither. */

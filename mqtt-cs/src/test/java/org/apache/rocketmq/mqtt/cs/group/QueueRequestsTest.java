@@ -51,6 +51,21 @@ final class QueueRequestsTest extends QueueTestBase {
     }
 
     @Test
+    void getTakesNothingFromAConsumerWithRoom() {
+        User user = remote(DURABLE);
+        User consumer = consumer(third, 10);
+        store("a", "first");
+        consumer.drain();
+        fakes.store.queue(fakes.store.queueOf(new TopicFilter("a"))).failNext(1);
+        store("a", "1", "2", "3", "4", "5", "6");
+        assertThat(consumer.received()).isEmpty();
+
+        assertThat(await(user.get())).isEqualTo("EMPTY");
+
+        assertThat(consumer.received()).hasSize(6);
+    }
+
+    @Test
     void getAsksAgainForALargeMessageThatItsGatewayCouldNotRead() {
         User user = remote(DURABLE);
         String large = "x".repeat(10_000);
