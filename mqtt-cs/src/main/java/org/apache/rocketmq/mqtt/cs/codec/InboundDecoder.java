@@ -59,6 +59,9 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf bytes = (ByteBuf) message;
+        if (buffer != null && buffer.refCnt() == 1 && !buffer.isReadOnly()) { // the cumulator copies the others
+            buffer.discardSomeReadBytes(); // reads that never end with a packet would let the buffer grow
+        }
         buffer = buffer == null ? bytes : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, bytes);
         decode(ctx);
     }
