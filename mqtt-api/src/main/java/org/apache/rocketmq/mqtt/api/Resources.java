@@ -172,7 +172,7 @@ final class Resources {
 
     private void addAccess(Access access) {
         AccessSource source = ports.insight().access();
-        routes.addAll(new BanResource(access.bans(), ports.clients(), calls).routes());
+        routes.addAll(new BanResource(access.bans(), ports.directory(), ports.clients(), calls).routes());
         routes.addAll(new AccessResource(access.tokens(), calls).routes());
         routes.addAll(new AuditResource(access.audit(), calls).routes());
         routes.addAll(new UserResource(source, calls).routes());

@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.BanCheck;
 import org.apache.rocketmq.mqtt.api.access.Bans.Ban;
 import org.apache.rocketmq.mqtt.api.access.Bans.Kind;
+import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
+import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -74,6 +77,34 @@ final class BansTest {
                         .getAsBoolean())
                 .isTrue();
         assertThat(mayConnect("car/1", "ann", "192.0.2.1")).isTrue();
+    }
+
+    @Test
+    void aBanOfAClientIdDisconnectsAllConnectionsOfThatService() throws Exception {
+        List<String> own = Stream.generate(
+                        () -> ServiceIds.newConnectionOf(new ClientId("erp")).value())
+                .limit(1_001)
+                .toList();
+        own.forEach(gateway.clients::connectWithAmqp);
+        gateway.clients.connectWithAmqp("erp~eu~0123456789abcdef");
+        gateway.clients.connect("erp~0123456789abcdef", "a device");
+
+        JsonObject done = change("PUT", "/bans/client/erp", "", "ChangedBan");
+
+        assertThat(done.get("disconnected").getAsInt()).isEqualTo(own.size());
+        assertThat(own).allMatch(id -> gateway.clients.publishedWill(id).isPresent());
+        assertThat(mayConnect("erp", "ann", "192.0.2.1")).isFalse();
+    }
+
+    @Test
+    void refusesABannedClientIdThatTheAuthenticatorChooses() throws Exception {
+        change("PUT", "/bans/client/erp", "", "ChangedBan");
+        BanCheck check = new BanCheck(
+                gateway.bans,
+                credentials -> CompletableFuture.completedStage(new Accepted("ann", new ClientId("erp"), null)));
+
+        assertThat(check.authenticate(new Credentials(new ClientId("amqp"), "ann", null, "192.0.2.1")))
+                .isCompletedWithValue(RefusalReason.BANNED.verdict());
     }
 
     @Test

@@ -8,8 +8,8 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses banned clients before another authenticator decides, and banned users after it, because it can choose the user
- * name. Safe for any thread.
+ * Refuses banned clients before another authenticator decides, and again after it, because it can choose the user name
+ * and the client id. Safe for any thread.
  */
 public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
 
@@ -22,15 +22,19 @@ public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
         }
         return isBanned(credentials)
                 ? CompletableFuture.completedStage(BANNED)
-                : next.authenticate(credentials).thenApply(this::checkUser);
+                : next.authenticate(credentials).thenApply(this::checkAccepted);
     }
 
     private boolean isBanned(Credentials credentials) {
         return bans.hasClient(credentials.client()) || bans.hasAddress(credentials.remoteAddress());
     }
 
-    private Verdict checkUser(Verdict verdict) {
-        return verdict instanceof Accepted accepted && bans.hasUser(accepted.user()) ? BANNED : verdict;
+    private Verdict checkAccepted(Verdict verdict) {
+        return verdict instanceof Accepted accepted
+                        && (bans.hasUser(accepted.user())
+                                || (accepted.client() != null && bans.hasClient(accepted.client())))
+                ? BANNED
+                : verdict;
     }
 
     @Override
@@ -42,7 +46,8 @@ public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
         return data -> isBanned(credentials)
                 ? CompletableFuture.completedStage(new Done(BANNED, null))
                 : exchange.next(data)
-                        .thenApply(step ->
-                                step instanceof Done done ? new Done(checkUser(done.verdict()), done.data()) : step);
+                        .thenApply(step -> step instanceof Done done
+                                ? new Done(checkAccepted(done.verdict()), done.data())
+                                : step);
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,9 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Connection;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients.Search;
@@ -26,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 /** Bans clients, users and addresses, and disconnects them without their wills. */
 public final class BanResource {
 
+    private static final int PAGE = 1_000;
+
     private final Bans bans;
+    private final ClientDirectory directory;
     private final Supplier<ConnectedClients> clients;
     private final Operation<Who, Enforced> enforce;
 
@@ -51,8 +57,9 @@ public final class BanResource {
             int disconnected,
             List<Unreached> unreached) {}
 
-    public BanResource(Bans bans, Supplier<ConnectedClients> clients, GatewayCalls calls) {
+    public BanResource(Bans bans, ClientDirectory directory, Supplier<ConnectedClients> clients, GatewayCalls calls) {
         this.bans = bans;
+        this.directory = directory;
         this.clients = clients;
         this.enforce = calls.define("bans.enforce", Who.class, Enforced.class, this::enforce);
     }
@@ -127,7 +134,10 @@ public final class BanResource {
     private CompletionStage<Enforced> enforce(Who banned) {
         return bans.reload()
                 .thenCompose(done -> switch (banned.kind) {
-                    case "client" -> CompletableFuture.completedStage(List.of(new ClientId(banned.who)));
+                    case "client" -> {
+                        ClientId client = new ClientId(banned.who);
+                        yield addServiceConnections(client, null, new ArrayList<>(List.of(client)));
+                    }
                     case "user" -> search(new Search(banned.who, null));
                     case "address" -> search(new Search(null, banned.who));
                     default -> CompletableFuture.completedStage(List.<ClientId>of());
@@ -135,6 +145,31 @@ public final class BanResource {
                 .thenApply(found -> new Enforced((int) found.stream()
                         .filter(client -> clients.get().disconnect(client, false))
                         .count()));
+    }
+
+    /** A range read of the metadata costs less than a search through all connections of this gateway. */
+    private CompletionStage<List<ClientId>> addServiceConnections(
+            ClientId service, @Nullable String after, List<ClientId> found) {
+        var selection =
+                new ClientDirectory.Selection(ServiceIds.prefixOf(service), ClientDirectory.State.CONNECTED, null);
+        return directory
+                .list(selection, after, PAGE)
+                .thenCompose(page -> clients.get()
+                        .find(page.entries().stream()
+                                .map(ClientDirectory.Entry::client)
+                                .toList())
+                        .thenCompose(local -> {
+                            local.stream()
+                                    .filter(each -> isOf(service, each))
+                                    .forEach(each -> found.add(each.client()));
+                            return page.next() == null
+                                    ? CompletableFuture.completedStage(found)
+                                    : addServiceConnections(service, page.next(), found);
+                        }));
+    }
+
+    private static boolean isOf(ClientId service, Connection connection) {
+        return connection.protocol().startsWith("AMQP") && service.equals(ServiceIds.serviceOf(connection.client()));
     }
 
     private CompletionStage<List<ClientId>> search(Search search) {

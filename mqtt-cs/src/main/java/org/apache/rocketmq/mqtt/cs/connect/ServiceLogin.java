@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import io.netty.channel.Channel;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Objects;
-import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
+import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.MqttText;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -45,6 +45,8 @@ public final class ServiceLogin {
     private final Channel channel;
     private String clientId = "";
     private @Nullable SessionOwnership ownership;
+    private String userName = "";
+    private long startedAt;
     private boolean isDone;
 
     /** Gets the results of the steps. */
@@ -78,15 +80,21 @@ public final class ServiceLogin {
     /** @param id an authenticator may replace it */
     public void authenticate(String id, @Nullable String user, @Nullable Payload password, Callbacks then) {
         clientId = LogText.of(id);
+        userName = Objects.requireNonNullElse(user, "");
+        startedAt = now();
         if (ClientId.fault(id) != null
                 || id.startsWith("$")
                 || node.permissions().clientId(id) != null) {
             refuse(Result.IDENTIFIER_REJECTED, RefusalReason.PROTOCOL_ERROR, "client id is not acceptable");
             then.denied();
             return;
+        } else if (user != null && MqttText.fault(user) != null) {
+            refuse(Result.PROTOCOL_ERROR, RefusalReason.PROTOCOL_ERROR, "user name is not acceptable");
+            then.denied();
+            return;
         }
         ClientId requested = new ClientId(id);
-        RejectReason limit = node.connectionLimiter().reasonToReject(requested, address(), now());
+        RejectReason limit = node.connectionLimiter().reasonToReject(requested, userName, address(), now());
         if (limit != null) {
             finish(Result.TURNED_AWAY);
             then.unavailable(limit.tag());
@@ -107,7 +115,7 @@ public final class ServiceLogin {
 
     private void judge(Verdict verdict, ClientId requested, Callbacks then) {
         if (verdict instanceof Accepted accepted) {
-            node.connectionLimiter().authenticated(requested, address());
+            node.connectionLimiter().authenticated(requested, userName, address());
             if (!isDone) {
                 then.authenticated(
                         new Person(
@@ -116,7 +124,10 @@ public final class ServiceLogin {
             }
             return;
         }
-        node.connectionLimiter().countAuthFailure(requested, address(), now());
+        node.connectionLimiter().countAuthFailure(requested, userName, address(), now());
+        if (isDone) {
+            return;
+        }
         Authenticator.Refused refused =
                 verdict instanceof Authenticator.Refused own ? own : RefusalReason.NOT_AUTHORIZED.verdict();
         boolean isWrong = refused.cause() == Authenticator.Cause.BAD_CREDENTIALS;
@@ -133,9 +144,14 @@ public final class ServiceLogin {
             unavailable(client.protocol() + " is " + Feature.NOT_YET, null, then);
             return;
         }
-        String suffix = HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits());
+
         SessionOwnership requested = new SessionOwnership(
-                loop, new ChannelOwner(channel), new ClientId(client.person().client() + "~" + suffix), true, 0, null);
+                loop,
+                new ChannelOwner(channel),
+                ServiceIds.newConnectionOf(client.person().client()),
+                true,
+                0,
+                null);
         ownership = requested;
         requested.acquire(
                 owned -> {
@@ -144,6 +160,7 @@ public final class ServiceLogin {
                     } else {
                         ownership = null; // belongs to the session now
                         finish(Result.ACCEPTED);
+                        meters.duration.recordNanos(now() - startedAt);
                         node.connectionLimiter().connected(channel);
                         then.opened(new ServiceSession(client, loop, channel, inbound, requested));
                     }
@@ -154,8 +171,10 @@ public final class ServiceLogin {
     /** The text of a fault may contain secrets, so only the log gets it. */
     private void unavailable(String summary, @Nullable Throwable fault, Callbacks then) {
         LOG.debug("client={} remote={} {}", clientId, address(), summary, fault);
-        refuse(Result.UNAVAILABLE, RefusalReason.UNAVAILABLE, summary);
-        then.unavailable(summary);
+        if (!isDone) {
+            refuse(Result.UNAVAILABLE, RefusalReason.UNAVAILABLE, summary);
+            then.unavailable(summary);
+        }
     }
 
     public void violated(Fault fault) {
@@ -165,6 +184,14 @@ public final class ServiceLogin {
         refuse(Result.PROTOCOL_ERROR, RefusedConnects.reasonOf(fault), fault.detail());
     }
 
+    /** The authenticator or the metadata has not answered in time. */
+    public void giveUp(Callbacks then) {
+        String summary = "no answer in time";
+        refuse(Result.TIMED_OUT, RefusalReason.UNAVAILABLE, summary);
+        then.unavailable(summary);
+    }
+
+    /** The client has not continued in time. */
     public void timedOut() {
         finish(Result.TIMED_OUT);
     }

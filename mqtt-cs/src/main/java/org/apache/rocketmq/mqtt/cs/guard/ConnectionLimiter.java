@@ -194,15 +194,25 @@ public final class ConnectionLimiter {
 
     /** Returns why a client is rejected before it is authenticated, already counted; null if it is not. */
     public @Nullable RejectReason reasonToReject(ClientId client, String address, long now) {
+        return reasonToReject(client, null, address, now);
+    }
+
+    /**
+     * Services often share a client id, so their user tells them apart, and a flapping device does not ban them.
+     *
+     * @param serviceUser null for an MQTT client
+     */
+    public @Nullable RejectReason reasonToReject(
+            ClientId client, @Nullable String serviceUser, String address, long now) {
         RejectReason reason = null;
         if (draining.getAsBoolean()) {
             reason = RejectReason.DRAINING;
         } else if (overloaded.getAsBoolean()) {
             reason = RejectReason.OVERLOADED;
-        } else if (clientBans.isBanned(hash(client.value()), now)) {
+        } else if (serviceUser == null && clientBans.isBanned(hash(client.value()), now)) {
             reason = RejectReason.CLIENT_FLAPS;
         } else if (addressBans.isBanned(keyOf(address), now)
-                && knownClients.getIfPresent(keyOf(client, address)) == null) {
+                && knownClients.getIfPresent(keyOf(client, serviceUser, address)) == null) {
             reason = RejectReason.ADDRESS_FAILS;
         }
         if (reason != null) {
@@ -213,7 +223,11 @@ public final class ConnectionLimiter {
 
     /** Counts a failed authentication for the client's address. */
     public void countAuthFailure(ClientId client, String address, long now) {
-        knownClients.invalidate(keyOf(client, address));
+        countAuthFailure(client, null, address, now);
+    }
+
+    public void countAuthFailure(ClientId client, @Nullable String serviceUser, String address, long now) {
+        knownClients.invalidate(keyOf(client, serviceUser, address));
         if (addressBans.add(keyOf(address), now)) {
             LOG.info(
                     "remote={} banned: authentication failed more often than maxAuthFailures allows; last client={}",
@@ -227,7 +241,7 @@ public final class ConnectionLimiter {
      * why the client is rejected, already counted; null if it is not.
      */
     public @Nullable RejectReason countConnect(ClientId client, String address, long now) {
-        authenticated(client, address);
+        authenticated(client, null, address);
         if (clientBans.add(hash(client.value()), now)) {
             LOG.info(
                     "client={} remote={} banned: it connects more often than flapConnects allows",
@@ -241,9 +255,9 @@ public final class ConnectionLimiter {
     }
 
     /** The client stays allowed if others make its address banned. */
-    public void authenticated(ClientId client, String address) {
+    public void authenticated(ClientId client, @Nullable String serviceUser, String address) {
         if (limits.failures().most() > 0) {
-            knownClients.put(keyOf(client, address), true);
+            knownClients.put(keyOf(client, serviceUser, address), true);
         }
     }
 
@@ -252,8 +266,8 @@ public final class ConnectionLimiter {
         clientBans.forgive(hash(client.value()));
     }
 
-    private long keyOf(ClientId client, String address) {
-        return hash(keyOf(address) + " " + client.value());
+    private long keyOf(ClientId client, @Nullable String serviceUser, String address) {
+        return hash(keyOf(address) + " " + client.value() + (serviceUser == null ? "" : "\0" + serviceUser));
     }
 
     /** The same for all addresses in an IPv6 network of 64 bits, because one customer usually has such a network. */
