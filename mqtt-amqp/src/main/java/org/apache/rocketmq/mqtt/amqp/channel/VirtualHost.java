@@ -24,7 +24,7 @@ public interface VirtualHost {
     }
 
     default AmqpMessage toSend(GroupMessage message, long nowMillis) {
-        return MessageMapping.toAmqp(message.message(), nowMillis);
+        return MessageMapping.toAmqp(message.message(), message.source(), nowMillis);
     }
 
     /** The bindings of a queue that is consumed without a declaration; empty if it needs one. */

@@ -5,6 +5,7 @@ import java.util.List;
 import org.apache.rocketmq.mqtt.amqp.channel.VirtualHost;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
 import org.apache.rocketmq.mqtt.amqp.mapping.ApsaraMapping;
+import org.apache.rocketmq.mqtt.amqp.mapping.MessageMapping;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -25,11 +26,7 @@ final class ApsaraHost implements VirtualHost {
     /** The SDK needs a time of birth. Members of a group do not know it, so it gets that of the delivery. */
     @Override
     public AmqpMessage toSend(GroupMessage message, long nowMillis) {
-        return ApsaraMapping.toAmqp(
-                message.message(),
-                message.source().broker() + "-" + message.source().place(),
-                nowMillis,
-                nowMillis);
+        return ApsaraMapping.toAmqp(message.message(), MessageMapping.idOf(message.source()), nowMillis, nowMillis);
     }
 
     @Override

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.amqp.mapping;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +118,9 @@ public final class Addresses {
 
     /** A refused answer would close the channel of the service. */
     private static boolean takesReplies(TopicName topic) {
-        return SpecialTopics.faultOf(topic) == null && !isInOtherExchange(topic);
+        return SpecialTopics.faultOf(topic) == null
+                && !isInOtherExchange(topic)
+                && !SystemTopics.showsClients(topic.value());
     }
 
     private static String deviceKeyOf(String topic) {

@@ -23,10 +23,10 @@ final class DeliveredProperties {
 
     private DeliveredProperties() {}
 
-    static BasicProperties of(Message message, long nowMillis) {
+    static BasicProperties of(Message message, @Nullable String id, long nowMillis) {
         BasicProperties original = OriginalProperties.of(message);
         if (original == null) {
-            return new DeliveredProperties().converted(message, nowMillis);
+            return new DeliveredProperties().converted(message, id, nowMillis);
         }
         return Addresses.isOfDevices(message.topic().value())
                 ? new DeliveredProperties().withOrigin(original, message)
@@ -45,10 +45,11 @@ final class DeliveredProperties {
         return original.builder().headers(headers).build();
     }
 
-    private BasicProperties converted(Message message, long nowMillis) {
+    private BasicProperties converted(Message message, @Nullable String id, long nowMillis) {
         PublishProperties from = message.properties();
-        BasicProperties.Builder to =
-                new BasicProperties.Builder().deliveryMode(message.qos() == Qos.AT_MOST_ONCE ? 1 : 2);
+        BasicProperties.Builder to = new BasicProperties.Builder()
+                .deliveryMode(message.qos() == Qos.AT_MOST_ONCE ? 1 : 2)
+                .messageId(id);
         addOrigin(message);
         if (from.contentType() != null && ShortStrings.fits(from.contentType())) {
             to.contentType(from.contentType());
@@ -56,7 +57,10 @@ final class DeliveredProperties {
         if (from.expiresAtMillis() != 0) {
             to.expiration(Long.toString(Math.max(0, from.expiresAtMillis() - nowMillis)));
         }
-        if (from.responseTopic() != null) {
+        // Frameworks answer with the rights of the service, so a device must not direct them to a queue.
+        if (from.responseTopic() != null
+                && (message.publisher() == null
+                        || Addresses.isOfDevices(from.responseTopic().value()))) {
             to.replyTo(Addresses.replyToOf(from.responseTopic()));
             add(Headers.REPLY_TOPIC, Addresses.replyKeyOf(from.responseTopic()));
         }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.mapping;
 
+import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -29,13 +31,20 @@ public final class MessageMapping {
                 properties.forTopic(topic, nowMillis));
     }
 
+    /** Names a message by its position in RocketMQ, as forwards do, so that each repeat has the same id. */
+    public static String idOf(Delivery.Queued source) {
+        return source.broker() + "-" + source.place();
+    }
+
     /** Converts any message for a consumer. The properties of the result fit into a frame of 128 KiB. */
-    public static AmqpMessage toAmqp(Message message, long nowMillis) {
+    public static AmqpMessage toAmqp(Message message, Delivery.Queued source, long nowMillis) {
+        boolean choosesId = message.publisher() != null && ServiceIds.serviceOf(message.publisher()) != null;
+
         String topic = message.topic().value();
         return new AmqpMessage(
                 ShortStrings.truncate(Addresses.exchangeOf(topic)),
                 ShortStrings.truncate(Addresses.routingKeyOf(topic)),
-                DeliveredProperties.of(message, nowMillis),
+                DeliveredProperties.of(message, choosesId ? null : idOf(source), nowMillis),
                 message.payload().bytes());
     }
 }

@@ -126,6 +126,7 @@ class AddressesTest {
 
     @Test
     void offersNoReplyAddressThatFails() {
+        assertThat(Addresses.replyToOf(new TopicName("$SYS/brokers/a"))).isNull();
         assertThat(Addresses.replyKeyOf(new TopicName("a.b"))).isNull();
         assertThat(Addresses.replyToOf(new TopicName("$amqp/logs/a"))).isNull();
         assertThat(Addresses.replyToOf(new TopicName("a".repeat(250)))).isNull();

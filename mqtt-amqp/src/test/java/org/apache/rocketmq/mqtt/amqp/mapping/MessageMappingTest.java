@@ -19,12 +19,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AmqpProperty;
+import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +38,8 @@ class MessageMappingTest {
 
     private static final long NOW = 1_000_000;
     private static final ClientId CLIENT = new ClientId("pump");
+    private static final ClientId SERVICE = ServiceIds.newConnectionOf(new ClientId("erp"));
+    private static final Delivery.Queued SOURCE = new Delivery.Queued(new QueueName("%LMQ%a"), "broker-a", 3, 4_711);
     private static final Date TIME = Date.from(Instant.ofEpochSecond(77));
 
     private static BasicProperties.Builder persistent() {
@@ -47,7 +52,7 @@ class MessageMappingTest {
 
     private static Message published(String exchange, BasicProperties.Builder properties) throws IOException {
         return MessageMapping.toMessage(
-                new AmqpMessage(exchange, "a.b", transmitted(properties.build()), new byte[1]), CLIENT, NOW);
+                new AmqpMessage(exchange, "a.b", transmitted(properties.build()), new byte[1]), SERVICE, NOW);
     }
 
     private static Message ofDevice(String topic, PublishProperties properties) {
@@ -55,7 +60,7 @@ class MessageMappingTest {
     }
 
     private static BasicProperties delivered(Message message) {
-        return MessageMapping.toAmqp(message, NOW + 500).properties();
+        return MessageMapping.toAmqp(message, SOURCE, NOW + 500).properties();
     }
 
     private static BasicProperties transmitted(BasicProperties properties) throws IOException {
@@ -98,7 +103,7 @@ class MessageMappingTest {
         assertThat(delivered(published("logs", properties))).isEqualTo(sent);
 
         Map<String, Object> withOrigin = new HashMap<>(Headers.of(sent));
-        withOrigin.putAll(Map.of("clientId", "pump", "originMqttTopic", "a/b"));
+        withOrigin.putAll(Map.of("clientId", SERVICE.value(), "originMqttTopic", "a/b"));
         assertThat(transmitted(delivered(published("amq.topic", properties))))
                 .isEqualTo(transmitted(sent.builder().headers(withOrigin).build()));
     }
@@ -172,9 +177,19 @@ class MessageMappingTest {
                         .expiration("1500")
                         .correlationId("7")
                         .replyTo("amq.reply-topic.r.1")
+                        .messageId("broker-a-4711")
                         .headers(Map.of(
                                 "unit", "K", "clientId", "pump", "originMqttTopic", "a/b", "x-reply-to-topic", "r.1"))
                         .build());
+    }
+
+    @Test
+    void aDeviceCannotDirectAnAnswerToAQueue() {
+        BasicProperties request = delivered(ofDevice(
+                "a", new PublishProperties(false, 0, null, new TopicName("$amqp/amq.default/jobs"), null, List.of())));
+
+        assertThat(request.getReplyTo()).isNull();
+        assertThat(request.getHeaders()).doesNotContainKey("x-reply-to-topic");
     }
 
     @Test
@@ -207,7 +222,7 @@ class MessageMappingTest {
         PublishProperties sent =
                 new PublishProperties(false, 1, text, new TopicName(text), Payload.ofUtf8(text), users);
 
-        AmqpMessage delivery = MessageMapping.toAmqp(ofDevice("$amqp/" + text + '/' + text, sent), NOW);
+        AmqpMessage delivery = MessageMapping.toAmqp(ofDevice("$amqp/" + text + '/' + text, sent), SOURCE, NOW);
 
         assertThat(List.of(delivery.exchange(), delivery.routingKey())).containsOnly("😀".repeat(63));
         assertThat(transmitted(delivery.properties()).getHeaders()).containsKeys("originMqttTopic", "clientId");
@@ -218,7 +233,7 @@ class MessageMappingTest {
         Message sent = published("amq.topic", header("clientId", "other").userId("admin"));
         Message ofApi = new Message(sent.topic(), sent.payload(), sent.qos(), false, null, 0, sent.properties());
 
-        assertThat(delivered(sent).getHeaders()).containsEntry("clientId", "pump");
+        assertThat(delivered(sent).getHeaders()).containsEntry("clientId", SERVICE.value());
         assertThat(delivered(ofApi).getUserId()).isNull();
         assertThat(delivered(ofApi).getHeaders()).containsOnlyKeys("originMqttTopic");
     }
