@@ -38,11 +38,6 @@ public final class AmqpProtocol implements Protocol {
                 .addLast(DECODER, decoder)
                 .addLast(
                         "handshake",
-                        new Handshake(
-                                channel,
-                                decoder,
-                                new ServiceLogin(loop, meters, channel),
-                                services,
-                                settings.connectTimeout()));
+                        new Handshake(channel, decoder, new ServiceLogin(loop, meters, channel), services, settings));
     }
 }

@@ -6,14 +6,10 @@ import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.Method;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.codec.InboundDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
@@ -37,6 +33,9 @@ public final class FrameDecoder extends InboundDecoder {
     /** The incomplete content of all channels may be as large as so many of the largest messages. */
     private static final int INCOMPLETE_MESSAGES = 4;
 
+    /** In a content header, after the class and the weight. */
+    private static final int BODY_SIZE_AT = 4;
+
     private final int maxMessageSize;
     private final Map<Integer, Incomplete> incomplete = new HashMap<>();
     private int maxFrameSize = FIRST_FRAME_SIZE;
@@ -53,7 +52,10 @@ public final class FrameDecoder extends InboundDecoder {
 
     private static final class Incomplete {
         final Method method;
-        AMQP.@Nullable BasicProperties properties;
+
+        /** Parsed when the body is complete, because tables need many times their size. Empty while a body is skipped. */
+        byte @Nullable [] header;
+
         long missing;
         int size;
 
@@ -122,8 +124,13 @@ public final class FrameDecoder extends InboundDecoder {
         if (in.readableBytes() < FRAME_HEADER) {
             return false;
         }
+        int type = in.getUnsignedByte(in.readerIndex());
         long length = in.getUnsignedInt(in.readerIndex() + 3);
-        if (length > maxFrameSize) { // some clients do not count the overhead, and RabbitMQ accepts that
+        if (type != AMQP.FRAME_HEARTBEAT && (type < AMQP.FRAME_METHOD || type > AMQP.FRAME_BODY)) {
+            throw ReplyCode.FRAME_ERROR.because("frame type: " + type + " (expected: 1, 2, 3 or 8)");
+        } else if (type == AMQP.FRAME_HEARTBEAT && length > 0) {
+            throw ReplyCode.FRAME_ERROR.because("heartbeat size: " + length + " (expected: 0)");
+        } else if (length > maxFrameSize) { // some clients do not count the overhead, and RabbitMQ accepts that
             throw ReplyCode.FRAME_ERROR.because("frame size: " + length + " (expected: at most " + maxFrameSize + ")");
         }
         return in.readableBytes() >= length + FRAME_OVERHEAD;
@@ -143,13 +150,12 @@ public final class FrameDecoder extends InboundDecoder {
             case AMQP.FRAME_METHOD -> method(channel, payload);
             case AMQP.FRAME_HEADER -> header(channel, payload);
             case AMQP.FRAME_BODY -> body(channel, payload);
-            case AMQP.FRAME_HEARTBEAT -> {
+            default -> {
                 if (channel != 0) {
                     throw unexpected("heartbeat", channel);
                 }
                 yield null;
             }
-            default -> throw ReplyCode.FRAME_ERROR.because("frame type: " + type + " (expected: 1, 2, 3 or 8)");
         };
     }
 
@@ -161,43 +167,47 @@ public final class FrameDecoder extends InboundDecoder {
         if (incomplete.containsKey(channel)) {
             throw unexpected("method", channel);
         }
-        Method method = parse(payload, AMQImpl::readMethodFrom);
+        Method method = FramePayloads.method(payload);
         if (!method.hasContent()) {
             return new Command(channel, method, null, payload.length);
         } else if (channel == 0) {
             throw ReplyCode.CHANNEL_ERROR.because("content on channel 0 (expected: an open channel)");
         }
-        incomplete.put(channel, new Incomplete(method));
+        Incomplete content = new Incomplete(method);
+        incomplete.put(channel, content);
+        keep(content, payload.length);
         return null;
     }
 
     private @Nullable Command header(int channel, byte[] payload) {
         Incomplete content = incomplete.get(channel);
         if (content == null
-                || content.properties != null
+                || content.header != null
                 || payload.length < 2
                 || ByteBuffer.wrap(payload).getShort() != AMQImpl.Basic.INDEX) {
             throw unexpected("content header", channel);
+        } else if (payload.length < BODY_SIZE_AT + Long.BYTES) {
+            throw ReplyCode.SYNTAX_ERROR.because("malformed frame: a content header without a body size");
         }
-        AMQP.BasicProperties properties = (AMQP.BasicProperties) parse(payload, AMQImpl::readContentHeaderFrom);
-        content.properties = properties;
-        content.missing = properties.getBodySize();
-        keep(content, payload.length);
+        content.missing = ByteBuffer.wrap(payload).getLong(BODY_SIZE_AT);
         if (content.missing < 0) {
             throw ReplyCode.FRAME_ERROR.because("body size: " + Long.toUnsignedString(content.missing));
         } else if (content.missing > maxMessageSize - payload.length) {
+            content.header = new byte[0];
             if (content.missing == 0) {
                 forget(channel, content);
             }
             return new Command(channel, content.method, null, 0); // refused before its body arrives
         }
+        keep(content, payload.length);
+        content.header = payload;
         content.body = new ByteArrayOutputStream(0);
         return content.missing == 0 ? body(channel, new byte[0]) : null;
     }
 
     private @Nullable Command body(int channel, byte[] payload) {
         Incomplete content = incomplete.get(channel);
-        if (content == null || content.properties == null || payload.length > content.missing) {
+        if (content == null || content.header == null || payload.length > content.missing) {
             throw unexpected("content body", channel);
         }
         content.missing -= payload.length;
@@ -218,7 +228,9 @@ public final class FrameDecoder extends InboundDecoder {
                 : new Command(
                         channel,
                         content.method,
-                        new Command.Content(content.properties, Payload.of(isWhole ? payload : body.toByteArray())),
+                        new Command.Content(
+                                FramePayloads.properties(content.header),
+                                Payload.of(isWhole ? payload : body.toByteArray())),
                         content.size);
     }
 
@@ -234,19 +246,5 @@ public final class FrameDecoder extends InboundDecoder {
     private void forget(int channel, Incomplete content) {
         incomplete.remove(channel);
         keptBytes -= content.size;
-    }
-
-    public interface Parser<T> {
-        T read(DataInputStream in) throws IOException;
-    }
-
-    /** The library limits the depth of tables, and checks each length before it allocates memory. */
-    public static <T> T parse(byte[] payload, Parser<T> parser) {
-        try {
-            return parser.read(new DataInputStream(new ByteArrayInputStream(payload)));
-        } catch (IOException | RuntimeException e) { // it reports bad values with several unchecked exceptions
-            throw ReplyCode.SYNTAX_ERROR.because(
-                    "malformed frame: " + Objects.requireNonNullElse(e.getMessage(), "it ends too early"));
-        }
     }
 }

@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the frames of one connection, and flushes them together after the present task. Event loop only. */
 public final class FrameWriter {
+    /** As in the specification. The library's constant is twice as large. */
+    public static final int MIN_FRAME_SIZE = 4_096;
+
     /** Enough for the method and the properties of most messages. */
     private static final int USUAL_SIZE = 384;
 
     private final Channel socket;
-    private int maxPayload = AMQP.FRAME_MIN_SIZE - FrameDecoder.FRAME_OVERHEAD;
+    private int maxPayload = MIN_FRAME_SIZE - FrameDecoder.FRAME_OVERHEAD;
     private boolean willFlush;
     private boolean hasWritten;
 

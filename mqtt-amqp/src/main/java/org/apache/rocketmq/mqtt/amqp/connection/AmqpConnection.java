@@ -186,7 +186,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
         } else if (state == State.OPEN) {
             blocked.tick();
             context.queues().leaveUnused();
-            eachChannel(AmqpChannel::checkTimeout);
+            if (!blocked.isBlocked()) { // otherwise acknowledgements may wait unread in the socket
+                eachChannel(AmqpChannel::checkTimeout);
+            }
         }
     }
 
@@ -295,6 +297,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
             }
         } else if (event instanceof Fault fault) {
             session.violated(fault);
+            if (fault.kind() == Fault.Kind.INCOMPLETE) {
+                fail(ReplyCode.RESOURCE_ERROR.because(fault.detail()), null);
+            }
             end(DisconnectReason.PROTOCOL_ERROR, false);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             end(DisconnectReason.CONNECTION_LOST, false);

@@ -32,6 +32,10 @@ final class BlockedNotice {
         ticksWithoutCommand = 0;
     }
 
+    boolean isBlocked() {
+        return isBlocked;
+    }
+
     void tick() {
         ticksWithoutCommand = inbound.isThrottled() ? ticksWithoutCommand + 1 : 0;
         boolean isOverloaded = inbound.isHeldFor(HoldReason.OVERLOAD);

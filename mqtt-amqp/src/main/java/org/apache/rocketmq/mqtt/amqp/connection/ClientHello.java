@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.connection;
 
+import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.impl.AMQImpl;
-import com.rabbitmq.client.impl.ValueReader;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
+import org.apache.rocketmq.mqtt.amqp.codec.FramePayloads;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.ApsaraMapping;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -34,7 +33,7 @@ record ClientHello(
         String id = String.valueOf(properties.getOrDefault("clientId", properties.getOrDefault("signKey", USUAL_ID)));
         Map<?, ?> capabilities = properties.get("capabilities") instanceof Map<?, ?> table ? table : Map.of();
         byte[] response = method.getResponse().getBytes();
-        List<String> login = switch (method.getMechanism()) {
+        List<byte[]> login = switch (method.getMechanism()) {
             case "PLAIN" -> plain(response);
             case "AMQPLAIN" -> table(response);
             case "EXTERNAL", "ANONYMOUS" -> List.of();
@@ -42,32 +41,35 @@ record ClientHello(
                 throw ReplyCode.COMMAND_INVALID.because(
                         "mechanism: " + method.getMechanism() + " (expected: one of " + mechanisms(true) + ")");
         };
-        return login.isEmpty()
-                ? new ClientHello(id, null, null, capabilities)
-                : new ClientHello(
-                        id,
-                        properties.containsKey("signKey") ? ApsaraMapping.userOf(login.get(0)) : login.get(0),
-                        Payload.ofUtf8(login.get(1)),
-                        capabilities);
+        if (login.isEmpty()) {
+            return new ClientHello(id, null, null, capabilities);
+        }
+        String user = new String(login.get(0), StandardCharsets.UTF_8);
+        return new ClientHello(
+                id,
+                properties.containsKey("signKey") ? ApsaraMapping.userOf(user) : user,
+                Payload.of(login.get(1)),
+                capabilities);
     }
 
-    /** RFC 4616. */
-    private static List<String> plain(byte[] response) {
-        List<String> parts = List.of(new String(response, StandardCharsets.UTF_8).split("\0", -1));
+    /** RFC 4616. A password may be binary, as in MQTT, and ISO 8859-1 keeps each byte. */
+    private static List<byte[]> plain(byte[] response) {
+        List<String> parts = List.of(new String(response, StandardCharsets.ISO_8859_1).split("\0", -1));
         if (parts.size() != 3) {
             throw ReplyCode.SYNTAX_ERROR.because("invalid response for PLAIN");
         }
-        return parts.subList(1, 3);
+        return parts.stream()
+                .skip(1)
+                .map(part -> part.getBytes(StandardCharsets.ISO_8859_1))
+                .toList();
     }
 
-    /** A table without its length. */
-    private static List<String> table(byte[] response) {
-        byte[] whole = ByteBuffer.allocate(Integer.BYTES + response.length)
-                .putInt(response.length)
-                .put(response)
-                .array();
-        Map<String, Object> fields = FrameDecoder.parse(whole, in -> new ValueReader(in).readTable());
-        return List.of(Objects.toString(fields.get("LOGIN"), ""), Objects.toString(fields.get("PASSWORD"), ""));
+    private static List<byte[]> table(byte[] response) {
+        Map<String, Object> fields = FramePayloads.table(response);
+        if (fields.get("LOGIN") instanceof LongString user && fields.get("PASSWORD") instanceof LongString password) {
+            return List.of(user.getBytes(), password.getBytes());
+        }
+        throw ReplyCode.SYNTAX_ERROR.because("invalid response for AMQPLAIN (expected: the texts LOGIN and PASSWORD)");
     }
 
     boolean understands(String capability) {

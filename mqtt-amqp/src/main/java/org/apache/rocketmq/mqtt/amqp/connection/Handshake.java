@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.connection;
 
-import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.AMQImpl.Connection;
 import com.rabbitmq.client.impl.LongStringHelper;
 import com.rabbitmq.client.impl.Method;
@@ -10,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +23,7 @@ import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
 import org.apache.rocketmq.mqtt.amqp.codec.FrameWriter;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -77,7 +76,8 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     private final FrameWriter writer;
     private final ServiceLogin login;
     private final AmqpServices services;
-    private final Future<?> timeout;
+    private final ConnectSettings settings;
+    private Future<?> timeout;
 
     // Each is null until its step is done.
     private @Nullable ClientHello hello;
@@ -90,26 +90,40 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
 
     private boolean isRefused;
 
-    public Handshake(Channel socket, FrameDecoder decoder, ServiceLogin login, AmqpServices services, Duration limit) {
+    public Handshake(
+            Channel socket, FrameDecoder decoder, ServiceLogin login, AmqpServices services, ConnectSettings settings) {
         this.socket = socket;
         this.decoder = decoder;
         this.writer = new FrameWriter(socket);
         this.login = login;
         this.services = services;
-        this.timeout = socket.eventLoop()
-                .schedule(
-                        () -> {
-                            login.timedOut();
-                            writer.close();
-                        },
-                        limit.toNanos(),
-                        TimeUnit.NANOSECONDS);
+        this.settings = settings;
+        this.timeout = afterTimeLimit(this::timedOut);
+    }
+
+    private Future<?> afterTimeLimit(Runnable task) {
+        return socket.eventLoop().schedule(task, settings.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void timedOut() {
+        if (decoder.isHeldFor(HoldReason.CONNECTING)) {
+            timeout = afterTimeLimit(this::close);
+            login.giveUp(this);
+        } else {
+            login.timedOut();
+            close();
+        }
+    }
+
+    private void close() {
+        decoder.hold(HoldReason.CLOSING); // commands of the same read must not continue the login
+        writer.close();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object input) {
         if (isRefused) {
-            writer.close();
+            close();
         } else if (input instanceof Command command) {
             try {
                 handle(command);
@@ -118,13 +132,13 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             }
         } else if (input instanceof AmqpException error) {
             violated(error);
-            writer.close();
+            close();
         } else if (input == FrameDecoder.Greeting.AMQP_0_9_1) {
             greet();
         } else if (input == FrameDecoder.Greeting.OTHER) {
             login.violated(new Fault(Fault.Kind.MALFORMED, "another protocol (expected: " + PROTOCOL + ")"));
             writer.sendProtocolHeader();
-            writer.close();
+            close();
         } else {
             userEventTriggered(ctx, input);
         }
@@ -174,7 +188,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
             login.open(client, decoder, this);
         } else if (method instanceof Connection.Close) {
             writer.send(0, new Connection.CloseOk());
-            writer.close();
+            close();
         } else {
             throw ReplyCode.COMMAND_INVALID.because("unexpected method " + method.protocolMethodName());
         }
@@ -187,15 +201,20 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     }
 
     private void proposeLimits() {
-        writer.send(0, new Connection.Tune(MAX_CHANNELS, MAX_FRAME_SIZE, HEARTBEAT_SECONDS));
+        writer.send(0, new Connection.Tune(MAX_CHANNELS, MAX_FRAME_SIZE, limitHeartbeat(HEARTBEAT_SECONDS)));
         decoder.release(HoldReason.CONNECTING);
     }
 
     private void tune(Connection.TuneOk chosen) {
-        int frameSize = agreed("frame_max", chosen.getFrameMax(), AMQP.FRAME_MIN_SIZE, MAX_FRAME_SIZE);
+        int frameSize = agreed("frame_max", chosen.getFrameMax(), FrameWriter.MIN_FRAME_SIZE, MAX_FRAME_SIZE);
         decoder.tune(frameSize, agreed("channel_max", chosen.getChannelMax(), 1, MAX_CHANNELS));
         writer.tune(frameSize);
-        heartbeat = new Heartbeat(chosen.getHeartbeat(), decoder, writer);
+        heartbeat = new Heartbeat(limitHeartbeat(chosen.getHeartbeat()), decoder, writer);
+    }
+
+    private int limitHeartbeat(int seconds) {
+        int most = settings.maxKeepAliveSeconds();
+        return most > 0 && (seconds == 0 || seconds > most) ? most : seconds;
     }
 
     private static int agreed(String name, int chosen, int least, int most) {
@@ -232,7 +251,7 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
         if (hello != null && hello.understands("authentication_failure_close")) {
             refuse(ReplyCode.ACCESS_REFUSED.because("Login was refused. The gateway's console shows why."));
         } else {
-            writer.close();
+            close();
         }
     }
 
@@ -265,10 +284,17 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof Fault fault) {
             login.violated(fault);
-            writer.close();
+            close();
+        } else if (event instanceof EndRequest && hello != null && !isRefused) {
+            login.cancel();
+            if (client == null && postponed == null) {
+                proposeLimits(); // see unavailable
+            }
+            refuse(ReplyCode.CONNECTION_FORCED.because("the gateway ends this connection (expected: connect again)"));
+            close();
         } else if (event instanceof EndRequest || event == ChannelInputShutdownEvent.INSTANCE) {
             login.cancel();
-            writer.close();
+            close();
         } else {
             ctx.fireUserEventTriggered(event);
         }
@@ -283,6 +309,6 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
         LOG.error("remote={} AMQP handshake failed", ConnectionOrigin.of(socket).address(), fault);
-        writer.close();
+        close();
     }
 }
