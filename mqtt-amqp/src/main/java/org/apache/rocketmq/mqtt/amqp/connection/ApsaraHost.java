@@ -23,10 +23,10 @@ final class ApsaraHost implements VirtualHost {
         return ApsaraMapping.toMessage(sent, publisher, nowMillis);
     }
 
-    /** The SDK needs a time of birth. Members of a group do not know it, so it gets that of the delivery. */
     @Override
     public AmqpMessage toSend(GroupMessage message, long nowMillis) {
-        return ApsaraMapping.toAmqp(message.message(), MessageMapping.idOf(message.source()), nowMillis, nowMillis);
+        return ApsaraMapping.toAmqp(
+                message.message(), MessageMapping.idOf(message.source()), message.storedAtMillis(), nowMillis);
     }
 
     @Override
