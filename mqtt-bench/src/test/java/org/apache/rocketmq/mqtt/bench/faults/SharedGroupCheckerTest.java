@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.bench.faults.SharedGroupChecker.Violation;
 import org.junit.jupiter.api.Test;
 
