@@ -6,12 +6,11 @@ import com.rabbitmq.client.impl.ContentHeaderPropertyWriter;
 import com.rabbitmq.client.impl.Method;
 import com.rabbitmq.client.impl.MethodArgumentWriter;
 import com.rabbitmq.client.impl.ValueWriter;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufOutputStream;
 import io.netty.channel.Channel;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +20,12 @@ public final class FrameWriter {
     /** As in the specification. The library's constant is twice as large. */
     public static final int MIN_FRAME_SIZE = 4_096;
 
-    /** Enough for the method and the properties of most messages. */
-    private static final int USUAL_SIZE = 384;
+    /** Frames share a buffer of the socket until they have so many bytes. */
+    private static final int BATCH_BYTES = 8 << 10;
 
     private final Channel socket;
+    private final FrameBuffer frames = new FrameBuffer();
+    private final DataOutputStream fields = new DataOutputStream(frames);
     private int maxPayload = MIN_FRAME_SIZE - FrameDecoder.FRAME_OVERHEAD;
     private boolean willFlush;
     private boolean hasWritten;
@@ -50,13 +51,19 @@ public final class FrameWriter {
 
     /** Tells a client of another version which one the gateway speaks. */
     public void sendProtocolHeader() {
-        write(socket.alloc().buffer(Long.BYTES).writeLong(FrameDecoder.PROTOCOL_HEADER));
+        frames.write(
+                ByteBuffer.allocate(Long.BYTES)
+                        .putLong(FrameDecoder.PROTOCOL_HEADER)
+                        .array(),
+                0,
+                Long.BYTES);
+        added();
     }
 
     public void sendHeartbeat() {
-        ByteBuf out = socket.alloc().buffer(FrameDecoder.FRAME_OVERHEAD);
-        endFrame(out, beginFrame(out, AMQP.FRAME_HEARTBEAT, 0));
-        write(out);
+        frames.beginFrame(AMQP.FRAME_HEARTBEAT, 0);
+        frames.endFrame();
+        added();
     }
 
     public void send(int channel, Method method) {
@@ -65,66 +72,80 @@ public final class FrameWriter {
 
     /** Returns false, and sends nothing, if the properties do not fit into a frame: AMQP cannot split them. */
     public boolean send(int channel, Method method, AMQP.@Nullable BasicProperties properties, byte[] body) {
-        ByteBuf out = socket.alloc().buffer(USUAL_SIZE + body.length);
+        int complete = frames.size();
         try {
-            DataOutputStream fields = new DataOutputStream(new ByteBufOutputStream(out));
-            int start = beginFrame(out, AMQP.FRAME_METHOD, channel);
-            out.writeShort(method.protocolClassId()).writeShort(method.protocolMethodId());
-            MethodArgumentWriter arguments = new MethodArgumentWriter(new ValueWriter(fields));
-            method.writeArgumentsTo(arguments);
-            arguments.flush();
-            endFrame(out, start);
+            addMethod(channel, method);
             if (properties != null) {
-                start = beginFrame(out, AMQP.FRAME_HEADER, channel);
-                out.writeShort(properties.getClassId()).writeShort(0).writeLong(body.length);
-                properties.writePropertiesTo(new ContentHeaderPropertyWriter(fields));
-                if (out.writerIndex() - start > maxPayload) {
+                if (addHeader(channel, properties, body.length) > maxPayload) {
                     return false;
                 }
-                endFrame(out, start);
-                addBody(out, channel, body);
+                addBody(channel, body);
             }
-            write(out.retain());
-            return true;
+            complete = frames.size();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            out.release();
+            frames.truncate(complete);
         }
+        added();
+        return true;
     }
 
-    private void addBody(ByteBuf out, int channel, byte[] body) {
+    private void addMethod(int channel, Method method) throws IOException {
+        frames.beginFrame(AMQP.FRAME_METHOD, channel);
+        fields.writeInt((method.protocolClassId() << Short.SIZE) | method.protocolMethodId());
+        MethodArgumentWriter arguments = new MethodArgumentWriter(new ValueWriter(fields));
+        method.writeArgumentsTo(arguments);
+        arguments.flush();
+        frames.endFrame();
+    }
+
+    /** Returns the length of the frame's payload. */
+    private int addHeader(int channel, AMQP.BasicProperties properties, int bodySize) throws IOException {
+        frames.beginFrame(AMQP.FRAME_HEADER, channel);
+        fields.writeShort(properties.getClassId());
+        fields.writeShort(0);
+        fields.writeLong(bodySize);
+        properties.writePropertiesTo(new ContentHeaderPropertyWriter(fields));
+        return frames.endFrame();
+    }
+
+    private void addBody(int channel, byte[] body) {
         for (int at = 0; at < body.length; at += maxPayload) {
-            int start = beginFrame(out, AMQP.FRAME_BODY, channel);
-            out.writeBytes(body, at, Math.min(maxPayload, body.length - at));
-            endFrame(out, start);
+            frames.beginFrame(AMQP.FRAME_BODY, channel);
+            frames.write(body, at, Math.min(maxPayload, body.length - at));
+            frames.endFrame();
         }
     }
 
-    /** Returns where the payload begins. */
-    private static int beginFrame(ByteBuf out, int type, int channel) {
-        return out.writeByte(type).writeShort(channel).writeInt(0).writerIndex();
-    }
-
-    private static void endFrame(ByteBuf out, int start) {
-        out.setInt(start - Integer.BYTES, out.writerIndex() - start).writeByte(AMQP.FRAME_END);
+    private void added() {
+        hasWritten = true;
+        if (frames.size() >= Math.min(BATCH_BYTES, socket.bytesBeforeUnwritable())) {
+            write();
+        }
+        if (!willFlush) {
+            willFlush = true;
+            PortCall.execute(socket.eventLoop(), this::flush);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
-    private void write(ByteBuf frames) {
-        hasWritten = true;
-        socket.write(frames, socket.voidPromise());
-        if (!willFlush) {
-            willFlush = true;
-            PortCall.execute(socket.eventLoop(), () -> {
-                willFlush = false;
-                socket.flush();
-            });
+    private void write() {
+        while (frames.size() > 0) { // a write can cause events that add frames
+            socket.write(frames.take(socket.alloc()), socket.voidPromise());
         }
+    }
+
+    private void flush() {
+        willFlush = false;
+        write();
+        frames.clear();
+        socket.flush();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     public void close() {
-        socket.flush().close();
+        flush();
+        socket.close();
     }
 }
