@@ -6,6 +6,7 @@ import static org.apache.rocketmq.mqtt.amqp.codec.Frames.startOk;
 import static org.apache.rocketmq.mqtt.cs.Bytes.joined;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.impl.AMQImpl;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import java.util.List;
 import java.util.Map;
@@ -168,5 +169,25 @@ final class BlockingTest extends WireTestBase {
         client.setReading(true);
 
         assertAllConfirmed(client.received());
+    }
+
+    @Test
+    void withoutConfirmsMessagesWaitInOrderUntilTheStoreWorksAgain() {
+        gateway.fakes.appends.shut();
+        WireClient client =
+                gateway.connect().send(2, new AMQImpl.Channel.Open("")).expect("channel.open-ok");
+        TEXTS.subList(0, 10).forEach(text -> client.send(publish(2, text)));
+        gateway.fakes.appends.fail(3);
+        gateway.fakes.appends.breakDown();
+        client.send(TEXTS.stream().skip(10).map(text -> publish(2, text)).toArray(byte[][]::new));
+        gateway.passSeconds(60);
+        client.expect(BLOCKED);
+
+        gateway.fakes.appends.repair();
+        gateway.fakes.appends.open();
+        gateway.passSeconds(2);
+
+        assertThat(gateway.stored()).isEqualTo(TEXTS);
+        client.expect(UNBLOCKED);
     }
 }

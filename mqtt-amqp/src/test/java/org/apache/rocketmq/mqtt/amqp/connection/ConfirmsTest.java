@@ -60,10 +60,10 @@ final class ConfirmsTest extends WireTestBase {
     }
 
     @Test
-    void withoutConfirmsAFailureClosesTheConnection() {
+    void withoutConfirmsARefusalClosesTheConnection() {
         client.send(method(2, new Channel.Open("")), publish(2, "a")).expect("channel.open-ok");
 
-        appends.fail(0);
+        appends.refuse(0);
 
         client.expect("connection.close 541");
     }

@@ -5,9 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -18,11 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
-import org.apache.rocketmq.mqtt.common.port.PublishHistory;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
@@ -47,8 +42,7 @@ public final class ServiceSession {
     private final InboundFlow inbound;
     private final SessionOwnership ownership;
     private final PendingRequests requests;
-    private final RetainedStore.Origin origin;
-    private final PublishHistory history = new PublishHistory();
+    private final ServicePublisher publisher;
     private final @Nullable PublishRateLimiter rateLimiter;
     private final PublishRate rate;
     private int heartbeatSeconds;
@@ -67,7 +61,6 @@ public final class ServiceSession {
         this.channel = channel;
         this.inbound = inbound;
         this.ownership = ownership;
-        this.origin = new RetainedStore.Origin.Published(ownership.slot().claim());
         this.requests = new PendingRequests(
                 inbound,
                 loop.pendingRequests(),
@@ -76,6 +69,7 @@ public final class ServiceSession {
                 () -> permissions()
                         .throttled(ThrottleReason.UNANSWERED, id(), "until half of its requests are answered"),
                 () -> {});
+        this.publisher = new ServicePublisher(node, ownership, inbound, requests);
         this.rateLimiter = PublishRateLimiter.of(
                 ownership.owner(),
                 id(),
@@ -145,24 +139,7 @@ public final class ServiceSession {
         node.meters().published(message.qos()).increment();
         node.observer().published(message.topic(), id());
         trace(TraceStep.Kind.RECEIVED, message);
-        int weight = message.weight();
-        requests.add(weight);
-        PublishStore.Attempt attempt = isConfirmed && message.qos() == Qos.AT_MOST_ONCE
-                ? new ConfirmedAttempt(
-                        UUID.randomUUID().toString(), node.ports().pauses().now())
-                : null;
-        PortCall.call(
-                owner(),
-                () -> node.store().store(message, origin, attempt, history),
-                stored -> {
-                    requests.answered(weight);
-                    onStored.run();
-                },
-                fault -> {
-                    requests.answered(weight);
-                    node.meters().notStored(message, fault);
-                    onFailure.accept(fault);
-                });
+        publisher.publish(new ServicePublisher.Publication(message, isConfirmed, onStored, onFailure));
     }
 
     /** A request of the client waits in memory until {@link #requestTaken}, and counts like an unanswered message. */
@@ -227,22 +204,6 @@ public final class ServiceSession {
                 true,
                 0,
                 slot.connectedAtMillis);
-    }
-
-    /** With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue. */
-    private record ConfirmedAttempt(String key, long receivedAt) implements PublishStore.Attempt {
-        @Override
-        public boolean mayBeStored() {
-            return false;
-        }
-
-        @Override
-        public boolean getAsBoolean() {
-            return true;
-        }
-
-        @Override
-        public void finished() {}
     }
 
     private final class View implements ClientView {

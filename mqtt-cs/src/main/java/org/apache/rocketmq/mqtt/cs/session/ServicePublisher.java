@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.Future;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the messages of one {@link ServiceSession}. A client without confirms never sends a message again, so its
+ * messages wait here while the store is unavailable, and {@link PendingRequests} stops the client. Event loop only.
+ */
+final class ServicePublisher {
+    private static final long PAUSE_MILLIS = 500;
+
+    private final NodeServices node;
+    private final SessionOwner owner;
+    private final InboundFlow inbound;
+    private final PendingRequests requests;
+    private final RetainedStore.Origin origin;
+    private final PublishHistory history = new PublishHistory();
+
+    /** Messages to be repeated, and later ones that must not overtake them. */
+    private final NavigableMap<Long, Publication> waiting = new TreeMap<>();
+
+    private long published;
+    private int storing;
+    private boolean isPausing;
+
+    record Publication(Message message, boolean isConfirmed, Runnable onStored, Consumer<Throwable> onFailure) {}
+
+    ServicePublisher(NodeServices node, SessionOwnership ownership, InboundFlow inbound, PendingRequests requests) {
+        this.node = node;
+        this.owner = ownership.owner();
+        this.inbound = inbound;
+        this.requests = requests;
+        this.origin = new RetainedStore.Origin.Published(ownership.slot().claim());
+    }
+
+    void publish(Publication publication) {
+        requests.add(publication.message.weight());
+        if (waiting.isEmpty()) {
+            store(published++, publication);
+        } else {
+            waiting.put(published++, publication);
+        }
+    }
+
+    private void store(long number, Publication publication) {
+        Message message = publication.message;
+        PublishStore.Attempt attempt = publication.isConfirmed && message.qos() == Qos.AT_MOST_ONCE
+                ? new ConfirmedAttempt(
+                        UUID.randomUUID().toString(), node.ports().pauses().now())
+                : null;
+        storing++;
+        PortCall.call(
+                owner,
+                () -> node.store().store(message, origin, attempt, history),
+                stored -> ended(number, publication, null),
+                fault -> ended(number, publication, fault));
+    }
+
+    private void ended(long number, Publication publication, @Nullable Throwable fault) {
+        storing--;
+        if (fault == null) {
+            requests.answered(publication.message.weight());
+            publication.onStored.run();
+        } else if (mustRepeat(publication, fault)) {
+            waiting.put(number, publication);
+        } else {
+            requests.answered(publication.message.weight());
+            node.meters().notStored(publication.message, fault);
+            publication.onFailure.accept(fault);
+        }
+        if (storing == 0 && !waiting.isEmpty() && !isPausing) {
+            isPausing = true;
+            Future<?> unused = owner.executor()
+                    .schedule(() -> PortCall.run(this::repeat, owner), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private boolean mustRepeat(Publication publication, Throwable fault) {
+        return !publication.isConfirmed
+                && GatewayException.of(fault).category() == GatewayException.Category.RETRY
+                && !inbound.isHeldFor(InboundFlow.HoldReason.CLOSING);
+    }
+
+    /** Stops at a message that fails at once. */
+    private void repeat() {
+        isPausing = false;
+        long last = -1;
+        while (!waiting.isEmpty() && waiting.firstKey() > last) {
+            Map.Entry<Long, Publication> next = waiting.pollFirstEntry();
+            last = next.getKey();
+            store(last, next.getValue());
+        }
+    }
+
+    /** With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue. */
+    private record ConfirmedAttempt(String key, long receivedAt) implements PublishStore.Attempt {
+        @Override
+        public boolean mayBeStored() {
+            return false;
+        }
+
+        @Override
+        public boolean getAsBoolean() {
+            return true;
+        }
+
+        @Override
+        public void finished() {}
+    }
+}
