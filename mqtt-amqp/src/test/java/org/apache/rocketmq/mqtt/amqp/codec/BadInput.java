@@ -14,7 +14,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.joined;
 import com.rabbitmq.client.impl.AMQImpl.Basic;
 import com.rabbitmq.client.impl.AMQImpl.Channel;
 
-/** Bytes that end a connection whose channel 1 is open, with the reply code. */
+/** Invalid frames and their expected reply codes. Tests send them after opening channel 1. */
 @SuppressWarnings("ImmutableEnumChecker") // the bytes are only handed out as copies
 public enum BadInput {
     UNKNOWN_TYPE_BEFORE_ITS_PAYLOAD(501, hex("09 0001 00001000")),

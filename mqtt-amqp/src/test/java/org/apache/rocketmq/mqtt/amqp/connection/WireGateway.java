@@ -146,7 +146,7 @@ final class WireGateway implements AutoCloseable {
         return open().send(greeting()).expect("connection.start");
     }
 
-    /** A connection without heartbeats, whose channel 1 is open and confirms. */
+    /** Connects without heartbeats, and opens channel 1 with confirms. */
     WireClient connect() {
         return connect(0);
     }

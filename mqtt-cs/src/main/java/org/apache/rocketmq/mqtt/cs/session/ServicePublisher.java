@@ -61,9 +61,13 @@ final class ServicePublisher {
 
     private void store(long number, Publication publication) {
         Message message = publication.message;
+        // With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue.
         PublishStore.Attempt attempt = publication.isConfirmed && message.qos() == Qos.AT_MOST_ONCE
-                ? new ConfirmedAttempt(
-                        UUID.randomUUID().toString(), node.ports().pauses().now())
+                ? new PublishPermit()
+                        .attempt(
+                                UUID.randomUUID().toString(),
+                                false,
+                                node.ports().pauses().now())
                 : null;
         storing++;
         PortCall.call(
@@ -107,21 +111,5 @@ final class ServicePublisher {
             last = next.getKey();
             store(last, next.getValue());
         }
-    }
-
-    /** With a key, the store repeats a message of QoS 0, waits for a slave, and omits no light queue. */
-    private record ConfirmedAttempt(String key, long receivedAt) implements PublishStore.Attempt {
-        @Override
-        public boolean mayBeStored() {
-            return false;
-        }
-
-        @Override
-        public boolean getAsBoolean() {
-            return true;
-        }
-
-        @Override
-        public void finished() {}
     }
 }
