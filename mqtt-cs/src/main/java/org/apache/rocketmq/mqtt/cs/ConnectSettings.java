@@ -75,9 +75,10 @@ public record ConnectSettings(
         ConnectionLimits connectionLimits,
         OverloadSettings overload,
         boolean hasStatistics,
-        ProtocolOptions protocol) {
+        ProtocolOptions protocol,
+        RestartSettings restarts) {
 
-    /** With the default {@link ProtocolOptions}. Plug-ins may call this constructor. */
+    /** With the default {@link ProtocolOptions} and {@link RestartSettings}. Plug-ins may call this constructor. */
     public ConnectSettings(
             List<Listener> listeners,
             int eventLoops,
@@ -140,7 +141,8 @@ public record ConnectSettings(
                 connectionLimits,
                 overload,
                 hasStatistics,
-                ProtocolOptions.DEFAULT);
+                ProtocolOptions.DEFAULT,
+                RestartSettings.DEFAULT);
     }
 
     public static Builder builder() {
@@ -180,6 +182,7 @@ public record ConnectSettings(
         public OverloadSettings overload = OverloadSettings.DEFAULT;
         public boolean hasStatistics = true;
         public ProtocolOptions protocol = ProtocolOptions.DEFAULT;
+        public RestartSettings restarts = RestartSettings.DEFAULT;
 
         private Builder() {}
 
@@ -220,7 +223,8 @@ public record ConnectSettings(
                     connectionLimits,
                     overload,
                     hasStatistics,
-                    protocol);
+                    protocol,
+                    restarts);
         }
     }
 }

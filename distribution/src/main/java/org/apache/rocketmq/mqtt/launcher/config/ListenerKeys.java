@@ -30,6 +30,14 @@ final class ListenerKeys {
     static final Key<List<Network>> PROXY_FROM = PORTS.key("proxyFrom", "", Syntax.networks())
             .describe(
                     "Load balancers; connections from them must begin with a PROXY protocol header, all others must not.");
+    static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
+            .describe(
+                    "How long the will of a client waits when a stopping gateway disconnects it. A client that returns in time cancels it.");
+    static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "60", Syntax.seconds(1, 86_400))
+            .describe(
+                    "How long a connection at a front waits for its next gateway. Then it is closed, and its will is published.");
+    static final Key<Boolean> MOVE_AFTER_EACH_PACKET = PORTS.key("moveAfterEachPacket", "false", Syntax.flag())
+            .describe("Only for tests: whether a connection at a front moves after each packet of its client.");
     static final Key<String> SERVER_REFERENCE = PORTS.key("serverReference", "", Syntax.anyText())
             .describe(
                     "Other gateways, `host:port` separated by spaces; when this gateway stops, it refers MQTT 5.0 clients to them.");

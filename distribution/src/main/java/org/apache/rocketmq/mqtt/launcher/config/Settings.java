@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
+import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
@@ -315,6 +316,10 @@ public record Settings(
                 checked.get(LimitKeys.MERGE_OVERLAPS),
                 checked.get(LimitKeys.RECEIVE_MAXIMUM),
                 checked.get(AclKeys.PRIVATE_P2P));
+        settings.restarts = new RestartSettings(
+                checked.get(ListenerKeys.DRAIN_WILL_DELAY),
+                checked.get(ListenerKeys.MOVE_TIMEOUT),
+                checked.get(ListenerKeys.MOVE_AFTER_EACH_PACKET));
         settings.serverReference = checked.get(ListenerKeys.SERVER_REFERENCE);
         settings.maxKeepAliveSeconds = checked.get(LimitKeys.MAX_KEEP_ALIVE);
         settings.maxPacketSize = Math.min(checked.get(LimitKeys.MAX_PACKET_SIZE), StoreSettings.LARGEST_MESSAGE);
