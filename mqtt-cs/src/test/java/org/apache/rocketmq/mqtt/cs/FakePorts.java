@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -51,6 +53,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +96,7 @@ public final class FakePorts {
     /** Clients with a will that is due, and that no gateway has tried to store yet. */
     public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
 
+    public boolean canPark = true;
     public boolean watchesThrow;
     /** Delays the ends of the logs. */
     public final PortControl ends = new PortControl();
@@ -165,7 +169,23 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedSessions implements SessionStore {
+    private final class GatedSessions implements SessionStore, SessionParking {
+        @Override
+        public boolean canPark() {
+            return canPark;
+        }
+
+        @Override
+        public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+            return releases.pass(() -> metadata.park(claim, last, seal, patience));
+        }
+
+        @Override
+        public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+            return claims.pass(() -> metadata.unpark(parked, seal))
+                    .thenCompose(claimed -> claimAnswers.pass(() -> CompletableFuture.completedStage(claimed)));
+        }
+
         @Override
         public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
             return claim(new ClaimRequest(client, clean, clean ? 0 : ClaimRequest.LONGEST, will, Map.of()));

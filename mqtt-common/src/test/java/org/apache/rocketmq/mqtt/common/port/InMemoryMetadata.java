@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -30,15 +32,16 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sessions, wills, retained messages and bookmarks in memory. Adds the routes of stored sessions to the given table.
- * Answers immediately. Safe for any thread.
+ * Answers immediately, except for the claim of a parked client. Safe for any thread.
  */
-public final class InMemoryMetadata implements SessionStore, WillStore, RetainedStore, Bookmarks {
+public final class InMemoryMetadata implements SessionStore, SessionParking, WillStore, RetainedStore, Bookmarks {
 
     private final InMemoryRoutes routes;
     private final Map<ClientId, InMemorySession> sessions = new HashMap<>();
@@ -51,6 +54,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     private final Set<String> isElsewhere = new HashSet<>();
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
+    private final List<Runnable> waitingClaims = new ArrayList<>();
     private long lastEpoch;
     private int writes;
 
@@ -71,9 +75,18 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
 
     @Override
     public synchronized CompletionStage<Claimed> claim(ClaimRequest request) {
+        if (!isParked(request.client())) {
+            return claimNow(request);
+        }
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        waitingClaims.add(() -> waited.complete(null));
+        return waited.thenCompose(over -> claimNow(request));
+    }
+
+    private CompletionStage<Claimed> claimNow(ClaimRequest request) {
         ClientId client = request.client();
-        Claim claim = new Claim(client, ++lastEpoch);
         InMemorySession before = sessions.get(client);
+        Claim claim = new Claim(client, ++lastEpoch);
         boolean present = before != null && !before.clean && before.expirySeconds != 0 && !request.cleanStart();
         DueWill overtaken = null;
         if (before != null && before.will != null && !(present && before.delaysWill())) {
@@ -86,7 +99,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         now.will = request.will();
         if (before != null && present) {
             now.state = before.state;
-        } else if (before != null && !before.clean) {
+        } else if (before != null) {
             forget(before);
         }
         if (!now.clean) {
@@ -96,7 +109,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
             routes.addPeer(client);
         }
         sessions.put(client, now);
-        long fenced = before == null || before.released ? 0 : before.claim.epoch();
+        long fenced = before == null || before.released || before.seal != null ? 0 : before.claim.epoch();
         return CompletableFuture.completedStage(
                 new Claimed(claim, present, now.state, overtaken, previousNode(client), fenced));
     }
@@ -147,7 +160,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         if (entry != null && isLive(claim)) {
             entry.will = null;
             finish(entry, last);
-        } else if (entry != null && entry.claim.equals(claim) && !entry.clean) {
+        } else if (entry != null && entry.claim.equals(claim) && !entry.clean && entry.seal == null) {
             entry.apply(last, routes);
         }
         return CompletableFuture.completedStage(null);
@@ -168,9 +181,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     }
 
     private void expire(InMemorySession entry) {
-        if (!entry.clean) {
-            forget(entry);
-        }
+        forget(entry);
         sessions.remove(entry.claim.client());
         routes.removePeer(entry.claim.client());
     }
@@ -187,6 +198,71 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
         }
         return CompletableFuture.completedStage(
                 due.values().stream().filter(each -> each.claim().equals(claim)).findFirst());
+    }
+
+    @Override
+    public boolean canPark() {
+        return true;
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> park(
+            Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+        InMemorySession entry = sessions.get(claim.client());
+        if (entry != null && isLive(claim)) {
+            entry.apply(last, routes);
+            entry.seal = seal;
+        } else if (!isParked(claim, seal)) {
+            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, claim + " is fenced"));
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    @Override
+    public synchronized CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+        InMemorySession before = sessions.get(parked.client());
+        if (before == null || !isParked(parked, seal)) {
+            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, parked + " is not parked"));
+        }
+        InMemorySession now = new InMemorySession(new Claim(parked.client(), ++lastEpoch));
+        now.clean = before.clean;
+        now.expirySeconds = before.expirySeconds;
+        now.will = before.will;
+        if (now.clean) {
+            forget(before);
+        } else {
+            now.state = before.state;
+        }
+        sessions.put(parked.client(), now);
+        return CompletableFuture.completedStage(new Claimed(now.claim, true, before.state, null, null, 0));
+    }
+
+    private boolean isParked(Claim claim, Payload seal) {
+        InMemorySession entry = sessions.get(claim.client());
+        return entry != null && entry.claim.equals(claim) && seal.equals(entry.seal);
+    }
+
+    public synchronized boolean isParked(ClientId client) {
+        InMemorySession entry = sessions.get(client);
+        return entry != null && entry.seal != null;
+    }
+
+    /** Lets the claims go on that have met a parked client, whether it is still parked or not. */
+    public synchronized void claimsStopWaiting() {
+        List<Runnable> now = List.copyOf(waitingClaims);
+        waitingClaims.clear();
+        now.forEach(Runnable::run);
+    }
+
+    /** Simulates that the connection of a parked client was not continued in time. */
+    public synchronized void patiencePasses(ClientId client) {
+        InMemorySession entry = sessions.get(client);
+        if (entry != null && entry.seal != null) {
+            entry.seal = null;
+            Optional<DueWill> will =
+                    end(entry.claim, List.of()).toCompletableFuture().join();
+            listeners.forEach(will::ifPresent);
+        }
     }
 
     private DueWill makeDue(InMemorySession entry) {
@@ -224,7 +300,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
     public synchronized void nodeDied() {
         List<DueWill> now = new ArrayList<>();
         for (InMemorySession entry : List.copyOf(sessions.values())) {
-            if (!entry.released) {
+            if (isLive(entry.claim)) {
                 if (entry.will != null && !entry.delaysWill()) {
                     now.add(makeDue(entry));
                 }
@@ -344,7 +420,7 @@ public final class InMemoryMetadata implements SessionStore, WillStore, Retained
 
     private boolean isLive(Claim claim) {
         InMemorySession entry = sessions.get(claim.client());
-        return entry != null && entry.claim.equals(claim) && !entry.released;
+        return entry != null && entry.claim.equals(claim) && !entry.released && entry.seal == null;
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -18,6 +19,10 @@ final class InMemorySession {
 
     @Nullable
     Will will;
+
+    /** Null unless the claim is parked. */
+    @Nullable
+    Payload seal;
 
     SessionState state = SessionState.EMPTY;
 
