@@ -46,6 +46,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** Whether the group gives no messages because the client does not take those that it has. */
     private boolean stalled;
 
+    /** Whether the group gives no messages because the connection is about to move. */
+    private boolean paused;
+
     private boolean awaitsConfirmation;
     private boolean stopped;
     private boolean closed;
@@ -271,11 +274,44 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     /** The client has acknowledged a message. */
-    void proceed() {
-        if (stalled && !stopped) {
+    void acknowledged() {
+        if (stalled) {
             stalled = false;
+            startIfFree();
+        }
+    }
+
+    /** Messages that the member has are still sent: another member would get them behind later ones. */
+    void pause() {
+        if (!paused && !stopped) {
+            paused = true;
+            group.stop(this);
+        }
+    }
+
+    void proceed() {
+        if (paused) {
+            paused = false;
+            startIfFree();
+        }
+    }
+
+    private void startIfFree() {
+        if (!stalled && !paused && !stopped) {
             group.start(this);
         }
+    }
+
+    boolean isSettled() {
+        return closed || isIdle();
+    }
+
+    Set<Integer> unacknowledged() {
+        return unacknowledged.keySet();
+    }
+
+    private boolean isIdle() {
+        return unacknowledged.isEmpty() && waiting.isEmpty() && !isMoving();
     }
 
     /** The client has unsubscribed. Messages in flight stay in flight [MQTT-3.10.4-3]. */
@@ -305,7 +341,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     private void leaveIfIdle() {
-        if (stopped && !closed && unacknowledged.isEmpty() && waiting.isEmpty() && !isMoving()) {
+        if (stopped && !closed && isIdle()) {
             closed = true;
             group.leave(this, false);
         }

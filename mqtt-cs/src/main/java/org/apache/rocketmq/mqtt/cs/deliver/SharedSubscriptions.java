@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The shared subscriptions of one session, with those that ended while messages were in flight. Event loop only. */
 final class SharedSubscriptions implements AckListener {
@@ -10,10 +13,15 @@ final class SharedSubscriptions implements AckListener {
     /** Most clients have none. */
     private List<SharedSubscription> all = List.of();
 
+    private boolean paused;
+
     SharedSubscription add(SharedSubscription subscription) {
         all = new ArrayList<>(all);
         all.removeIf(SharedSubscription::isClosed);
         all.add(subscription);
+        if (paused) {
+            subscription.pause();
+        }
         return subscription;
     }
 
@@ -28,7 +36,7 @@ final class SharedSubscriptions implements AckListener {
             return false;
         }
         boolean isOfGroup = all.stream().anyMatch(each -> each.completed(packetId));
-        all.forEach(SharedSubscription::proceed);
+        all.forEach(SharedSubscription::acknowledged);
         return isOfGroup;
     }
 
@@ -44,6 +52,33 @@ final class SharedSubscriptions implements AckListener {
 
     void reportRefusal(int packetId, int reasonCode) {
         all.forEach(each -> each.reportRefusal(packetId, reasonCode));
+    }
+
+    /** The groups give no further messages, also those that are joined later. May be called again. */
+    void pause() {
+        paused = true;
+        all.forEach(SharedSubscription::pause);
+    }
+
+    /** Ends a {@link #pause}. */
+    void proceed() {
+        paused = false;
+        all.forEach(SharedSubscription::proceed);
+    }
+
+    /** Whether the client has finished all that its groups gave it before the {@link #pause}. */
+    boolean isSettled() {
+        return all.stream().allMatch(SharedSubscription::isSettled);
+    }
+
+    /** The packet ids of QoS 1 whose messages still belong to groups. */
+    Set<Integer> unacknowledged() {
+        return all.stream().flatMap(each -> each.unacknowledged().stream()).collect(Collectors.toSet());
+    }
+
+    /** The session is parked, and joins its groups again at some gateway within a time. */
+    void moves(Duration patience) {
+        all.forEach(SharedSubscription::close);
     }
 
     void close() {
