@@ -5,7 +5,7 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 /** An embedded channel with a client that can stop reading. */
-final class SocketOfTest extends EmbeddedChannel {
+class SocketOfTest extends EmbeddedChannel {
 
     private boolean full;
 

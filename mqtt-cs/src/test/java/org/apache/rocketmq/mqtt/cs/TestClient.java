@@ -16,12 +16,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A client on an embedded channel. Decodes received packets with Netty's MQTT decoder and describes them as text. */
 public final class TestClient {
 
-    private final TestGateway gateway;
-    private final SocketOfTest channel;
+    private TestGateway gateway;
+    private SocketOfTest channel;
 
     TestClient(TestGateway gateway, SocketOfTest channel) {
         this.gateway = gateway;
@@ -44,6 +46,9 @@ public final class TestClient {
         if (channel.isOpen()) {
             channel.writeInbound(bytes);
         } else {
+            if (channel instanceof StreamOfTest stream) {
+                stream.unread.writeBytes(ByteBufUtil.getBytes(bytes));
+            }
             bytes.release();
         }
     }
@@ -166,6 +171,50 @@ public final class TestClient {
     public void fire(Object event) {
         channel.pipeline().fireUserEventTriggered(event);
         gateway.run();
+    }
+
+    /** What the gateway has handed over; null unless the connection is between two gateways. */
+    public FrontConnection.@Nullable Handover handover() {
+        return channel instanceof StreamOfTest stream ? stream.leaving : null;
+    }
+
+    /** How often the gateway has not followed a request to move. */
+    public int stays() {
+        return ((StreamOfTest) channel).stays;
+    }
+
+    /** Moves a connection of {@link TestGateway#openAtFront}. */
+    public void move(TestGateway next) {
+        fire(MoveRequest.REQUIRED);
+        arriveAt(next);
+    }
+
+    public void arriveAt(TestGateway next) {
+        arriveAt(next, Objects.requireNonNull(handover(), "the connection has not left"));
+    }
+
+    public void arriveAt(TestGateway next, FrontConnection.Handover handover) {
+        present(next, handover);
+        next.run();
+    }
+
+    boolean returnIfParked() {
+        FrontConnection.Handover handover = handover();
+        if (handover == null || ((StreamOfTest) channel).isDeclined) {
+            return false;
+        }
+        present(gateway, handover);
+        return true;
+    }
+
+    private void present(TestGateway next, FrontConnection.Handover handover) {
+        StreamOfTest last = (StreamOfTest) channel;
+        gateway = next;
+        channel = new StreamOfTest(handover);
+        channel.outboundMessages().addAll(last.outboundMessages());
+        last.outboundMessages().clear();
+        next.accept(this, ConnectionOrigin.of(last).address());
+        write(last.unread.toByteArray());
     }
 
     /** Breaks the connection. */

@@ -69,7 +69,9 @@ public final class TestGateway implements AutoCloseable {
     /** @param ports those of one gateway among the fakes */
     public TestGateway(FakePorts fakes, Ports ports, ConnectSettings.Builder settings) {
         this.fakes = fakes;
-        ConnectSettings built = settings.with(s -> s.eventLoops = 1).build();
+        ConnectSettings built = settings.with(s -> s.eventLoops = 1)
+                .with(AlsoWithMoves.Mode::apply)
+                .build();
         this.node = NodeServices.of(built, ports);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
@@ -92,7 +94,22 @@ public final class TestGateway implements AutoCloseable {
     }
 
     private TestClient open(String from, BiConsumer<ChannelPipeline, String> below) {
-        SocketOfTest channel = new SocketOfTest();
+        SocketOfTest channel = AlsoWithMoves.Mode.isOn() ? new StreamOfTest(null) : new SocketOfTest();
+        TestClient client = new TestClient(this, channel);
+        accept(client, from);
+        below.accept(channel.pipeline(), "decoder");
+        return client;
+    }
+
+    /** Opens a connection that can {@linkplain TestClient#move move}. */
+    public TestClient openAtFront() {
+        TestClient client = new TestClient(this, new StreamOfTest(null));
+        accept(client, "192.0.2.1");
+        return client;
+    }
+
+    void accept(TestClient client, String from) {
+        EmbeddedChannel channel = client.channel();
         new ConnectionOrigin(from, null).put(channel);
         channel.config().setAllocator(allocator);
         channel.config()
@@ -104,10 +121,9 @@ public final class TestGateway implements AutoCloseable {
         PacketDecoder decoder = new PacketDecoder(channel, node.settings().maxPacketSize(), loop.incompletePackets());
         channel.pipeline().addLast("decoder", decoder);
         channel.pipeline().addLast(new ConnectHandler(loop, connectMeters, channel, decoder));
-        below.accept(channel.pipeline(), "decoder");
-        TestClient client = new TestClient(this, channel);
-        clients.add(client);
-        return client;
+        if (!clients.contains(client)) {
+            clients.add(client);
+        }
     }
 
     /** Breaks the connection of a client, unless it is closed, and removes the client. */
@@ -142,6 +158,12 @@ public final class TestGateway implements AutoCloseable {
 
     /** Runs the tasks that are due. */
     public void run() {
+        do {
+            runTasks();
+        } while (AlsoWithMoves.Mode.isOn() && clients.stream().anyMatch(TestClient::returnIfParked));
+    }
+
+    private void runTasks() {
         for (int i = 0; i < 10; i++) {
             clock.runPendingTasks();
             clients.forEach(client -> client.channel().runPendingTasks());

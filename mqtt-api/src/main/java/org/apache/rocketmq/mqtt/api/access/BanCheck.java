@@ -5,13 +5,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.internal.BanRules;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses banned clients before another authenticator decides, and again after it, because it can choose the user name
  * and the client id. Safe for any thread.
  */
-public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
+public record BanCheck(Bans bans, Authenticator next) implements Authenticator, BanRules {
 
     private static final Verdict BANNED = RefusalReason.BANNED.verdict();
 
@@ -23,6 +25,11 @@ public record BanCheck(Bans bans, Authenticator next) implements Authenticator {
         return isBanned(credentials)
                 ? CompletableFuture.completedStage(BANNED)
                 : next.authenticate(credentials).thenApply(this::checkAccepted);
+    }
+
+    @Override
+    public boolean isBanned(Authorizer.Person person) {
+        return bans.hasClient(person.client()) || bans.hasUser(person.user()) || bans.hasAddress(person.address());
     }
 
     private boolean isBanned(Credentials credentials) {

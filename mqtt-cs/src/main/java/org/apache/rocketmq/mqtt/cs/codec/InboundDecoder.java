@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -102,7 +103,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
             inputEnded = true;
             // a failed write must not close the channel before all packets are handled
             channel.config().setAutoClose(false);
-            if (isHeldFor(HoldReason.CONNECTING) && buffer != null) {
+            if (isHeldFor(HoldReason.MOVING) || (isHeldFor(HoldReason.CONNECTING) && buffer != null)) {
                 reportIncomplete();
             } else {
                 drain(ctx);
@@ -127,7 +128,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     /** Still handles the packets received before the connection ended, if the client has a session. */
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        draining = !isHeldFor(HoldReason.CONNECTING);
+        draining = !isHeldFor(HoldReason.CONNECTING) && !isHeldFor(HoldReason.MOVING);
         decode(ctx);
         finished = true;
         releaseBuffer();
@@ -168,7 +169,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
             return;
         }
         if (inputEnded) {
-            if (reason == HoldReason.CONNECTING) {
+            if (reason == HoldReason.CONNECTING || reason == HoldReason.MOVING) {
                 channel.eventLoop().execute(this::drainBuffer);
             }
         } else if (holds.isEmpty() && channel.isActive()) {
@@ -182,6 +183,23 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     @Override
     public boolean isHeldFor(HoldReason reason) {
         return holds.contains(reason);
+    }
+
+    /** Whether the last packets are being handled, so that a hold has no effect. */
+    public boolean isEnding() {
+        return inputEnded || draining || finished;
+    }
+
+    public boolean ignoresHolds() {
+        return draining;
+    }
+
+    /** Ends the decoding. The caller must release the result, which begins with the next packet. */
+    public ByteBuf takeUnread() {
+        ByteBuf unread = buffer == null ? Unpooled.EMPTY_BUFFER : buffer;
+        buffer = null;
+        finished = true;
+        return unread;
     }
 
     private void decodeBuffer() {

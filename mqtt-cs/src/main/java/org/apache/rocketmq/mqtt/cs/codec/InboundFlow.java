@@ -11,6 +11,8 @@ public interface InboundFlow {
     enum HoldReason {
         /** The CONNECT is not answered yet. */
         CONNECTING,
+        /** The connection moves between gateways. */
+        MOVING,
         /** Too many requests of the client are unanswered. */
         UNANSWERED,
         /** Too many bytes from all clients of the event loop wait to be stored. */
@@ -34,11 +36,12 @@ public interface InboundFlow {
 
     boolean isHeldFor(HoldReason reason);
 
-    /** Whether the gateway has paused reading to slow the client, so that it does not notice the client's packets. */
+    /** Whether the gateway has paused reading for its own reasons, so that it does not notice the client's packets. */
     default boolean isThrottled() {
         return isHeldFor(HoldReason.UNANSWERED)
                 || isHeldFor(HoldReason.LOOP_FULL)
                 || isHeldFor(HoldReason.RATE)
+                || isHeldFor(HoldReason.MOVING)
                 || isHeldFor(HoldReason.OVERLOAD);
     }
 

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Connect;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.UnsupportedConnect;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,20 @@ public final class PacketDecoder extends InboundDecoder {
     public void limitAliases(int maxTopicLength) {
         if (aliases != null) {
             aliases.maxTopicLength = maxTopicLength;
+        }
+    }
+
+    /** The topic aliases that the client has chosen. */
+    public Map<Integer, TopicName> aliases() {
+        return aliases == null ? Map.of() : aliases.all();
+    }
+
+    /** This gateway or another one has read the CONNECT. */
+    public void continueAfterConnect(Dialect chosen, Map<Integer, TopicName> chosenAliases) {
+        dialect = chosen;
+        if (chosen.isMqtt5()) {
+            aliases = new TopicAliases();
+            chosenAliases.forEach(aliases::set);
         }
     }
 
@@ -109,8 +125,7 @@ public final class PacketDecoder extends InboundDecoder {
             throw new IllegalStateException(type + " has neither a packet nor a fault");
         }
         if (packet instanceof Connect connect && dialect == null) {
-            dialect = connect.dialect();
-            aliases = connect.dialect().isMqtt5() ? new TopicAliases() : null;
+            continueAfterConnect(connect.dialect(), Map.of());
         } else if (packet instanceof UnsupportedConnect) {
             finish(); // the format of the following bytes is unknown
         }

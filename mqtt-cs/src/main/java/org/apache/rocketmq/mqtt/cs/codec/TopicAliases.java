@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.codec;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
@@ -29,5 +31,16 @@ final class TopicAliases {
     @Nullable
     TopicName get(int alias) {
         return topics == null ? null : topics[alias];
+    }
+
+    Map<Integer, TopicName> all() {
+        Map<Integer, TopicName> all = new HashMap<>();
+        for (int alias = 1; alias <= MAXIMUM; alias++) {
+            TopicName topic = get(alias);
+            if (topic != null) {
+                all.put(alias, topic);
+            }
+        }
+        return all;
     }
 }

@@ -24,10 +24,11 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.codec.Dialect;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
-import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck;
@@ -35,10 +36,12 @@ import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.ConnAck.ReturnCode;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Connect;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.UnsupportedConnect;
+import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters.Result;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
+import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.ConnectedClient;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
@@ -61,7 +64,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private final NodeServices node;
     private final ConnectMeters meters;
     private final Channel channel;
-    private final InboundFlow inbound;
+    private final PacketDecoder inbound;
     private final ConnAckProperties properties;
     private State state = State.AWAITING_CONNECT;
     private Dialect dialect = Dialect.V3_1_1;
@@ -71,6 +74,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     private long addedAt;
     private long connectedAt;
+    private boolean mustMove;
     private @Nullable Future<?> timeout;
     private @Nullable SessionOwnership ownership;
 
@@ -85,7 +89,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         DONE
     }
 
-    public ConnectHandler(EventLoopServices loop, ConnectMeters meters, Channel channel, InboundFlow inbound) {
+    public ConnectHandler(EventLoopServices loop, ConnectMeters meters, Channel channel, PacketDecoder inbound) {
         this.loop = loop;
         this.node = loop.node();
         this.meters = meters;
@@ -104,6 +108,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        FrontConnection.Handover handover = channel instanceof FrontConnection front ? front.takeHandover() : null;
+        if (handover != null && !handover.ticket().isEmpty()) {
+            ctx.pipeline().replace(this, "arrival", new Arrival(loop, channel, inbound, handover));
+            return;
+        }
         addedAt = now();
         setTimeout(node.settings().connectTimeout().toNanos());
     }
@@ -326,8 +335,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         node.connectionLimiter().connected(channel);
         meters.duration.recordNanos(now() - connectedAt);
         SessionHandler handler = new SessionHandler(client, loop, channel, inbound, acquired, session);
-        channel.pipeline().replace(this, "session", handler);
+        channel.pipeline().replace(this, SessionHandler.NAME, handler);
         handler.start(session, answer);
+        if (mustMove) {
+            channel.pipeline().fireUserEventTriggered(MoveRequest.REQUIRED);
+        }
     }
 
     /** The text of a fault may contain secrets, so viewers and events get only the summary. */
@@ -402,12 +414,27 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
             end(Result.OVERTAKEN, "the client has connected again");
         } else if (event == EndRequest.STOP) {
             end(Result.SHUTDOWN, "the gateway stops");
+        } else if (event instanceof MoveRequest request && channel instanceof FrontConnection front) {
+            move(request, front);
         } else if (event == ChannelInputShutdownEvent.INSTANCE) {
             end(Result.CONNECTION_LOST, "");
         } else if (event instanceof Fault fault) { // from TLS or WebSocket
             reject(fault);
         } else {
             ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    private void move(MoveRequest request, FrontConnection front) {
+        if (request == MoveRequest.IF_EASY) {
+            front.stays();
+        } else if (state == State.AWAITING_CONNECT) { // it begins anew
+            state = State.DONE;
+            front.handOver(
+                    new FrontConnection.Handover(Payload.EMPTY, node.settings().connectTimeout()),
+                    inbound.takeUnread());
+        } else {
+            mustMove = true;
         }
     }
 

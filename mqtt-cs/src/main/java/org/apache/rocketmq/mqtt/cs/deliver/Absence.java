@@ -36,6 +36,18 @@ public final class Absence {
         this.owner = owner;
     }
 
+    /** The absence before a connection that has moved to this gateway. It has ended already. */
+    public Absence(LightQueues queues, SessionOwner owner, DeliveryMemory memory) {
+        this(queues, owner);
+        this.end = memory.absence().end();
+        this.latestEnd = memory.absence().latestEnd();
+        this.endMillis = memory.absence().millis();
+    }
+
+    DeliveryMemory.AbsenceEnd memory() {
+        return new DeliveryMemory.AbsenceEnd(end, latestEnd, endMillis);
+    }
+
     /** To be called once, before the client gets its CONNACK. One of the callbacks runs on the event loop. */
     public void end(Runnable onEnd, Consumer<Throwable> onFailure) {
         PortCall.call(

@@ -2,10 +2,16 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.collection.IntObjectHashMap;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -34,6 +40,9 @@ final class Inflight {
     private final IntObjectHashMap<Sent> deliveries = new IntObjectHashMap<>(4);
     private final IntObjectHashMap<Delivery> overdue = new IntObjectHashMap<>(1);
     private final IntObjectHashMap<Fingerprint> moved = new IntObjectHashMap<>(1);
+
+    /** Ids of messages that went back to their groups when the connection moved. The client still counts them. */
+    private Set<Integer> givenBack = Collections.emptySet();
 
     private final int window;
     private final int maxOverdue;
@@ -65,14 +74,14 @@ final class Inflight {
      * @param unsent messages in flight that do not count, because they were not sent on this connection
      */
     int room(int unsent) {
-        return Math.max(0, window - deliveries.size() + overdue.size() + unsent);
+        return Math.max(0, window - deliveries.size() - givenBack.size() + overdue.size() + unsent);
     }
 
     /** Adds a message under an unused packet id [MQTT-2.3.1-1] [MQTT-2.3.1-4]. */
     Delivery add(Qos qos, Source source, long nowMillis) {
         do {
             lastId = lastId == LAST_PACKET_ID ? 1 : lastId + 1;
-        } while (deliveries.containsKey(keyOf(lastId)) || moved.containsKey(lastId));
+        } while (deliveries.containsKey(keyOf(lastId)) || moved.containsKey(lastId) || givenBack.contains(lastId));
         Delivery delivery = new Delivery(lastId, qos, false, source);
         put(delivery, nowMillis);
         return delivery;
@@ -229,6 +238,28 @@ final class Inflight {
             acknowledgements++;
         }
         return removed;
+    }
+
+    /** Frees the packet id of a message that went back to its group. @return false if no such message has the id */
+    boolean removeGivenBack(int packetId) {
+        return !givenBack.isEmpty() && givenBack.remove(packetId);
+    }
+
+    DeliveryMemory.PacketIds memory(List<Integer> unsent, Set<Integer> ofGroups) {
+        return new DeliveryMemory.PacketIds(
+                lastId,
+                unsent,
+                List.copyOf(overdue.keySet()),
+                Stream.concat(givenBack.stream(), ofGroups.stream()).toList(),
+                new HashMap<>(moved));
+    }
+
+    void restore(List<Delivery> all, DeliveryMemory.PacketIds ids) {
+        all.forEach(this::restore);
+        ids.overdue().stream().map(this::get).filter(Objects::nonNull).forEach(this::markOverdue);
+        moved.putAll(ids.moved());
+        givenBack = ids.givenBack().isEmpty() ? givenBack : new HashSet<>(ids.givenBack());
+        lastId = ids.last();
     }
 
     void clear() {

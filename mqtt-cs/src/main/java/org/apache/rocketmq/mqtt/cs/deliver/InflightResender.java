@@ -124,7 +124,7 @@ final class InflightResender {
 
     /** The client has acknowledged a message. */
     void windowMoved() {
-        if (waitsForWindow && !sending) {
+        if (waitsForWindow && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
             pending.removeIf(this::isAcknowledged);
@@ -134,6 +134,13 @@ final class InflightResender {
     /** How many messages are not sent again yet, for example because they cannot be read. */
     int unsent() {
         return pending.size();
+    }
+
+    List<Integer> unsentIds() {
+        return pending.stream()
+                .filter(inflight::isUnchanged)
+                .map(Delivery::packetId)
+                .toList();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled

@@ -39,7 +39,7 @@ final class InflightWindow {
     private @Nullable AckTimeouts timeouts;
     private @Nullable RetryQueue retries;
 
-    /** Null unless the receiver limits how many messages are sent again at once. */
+    /** Null unless an earlier connection has left messages in flight. */
     private @Nullable InflightResender resender;
 
     /**
@@ -56,7 +56,8 @@ final class InflightWindow {
 
     /** How many more messages of QoS 1 or 2 may be sent. */
     int room() {
-        return inflight == null ? size : inflight.room(resender == null ? 0 : resender.unsent());
+        int unsent = resender != null && context.receiver.limitsResends() ? resender.unsent() : 0;
+        return inflight == null ? size : inflight.room(unsent);
     }
 
     /** Whether a message may be sent that must stay in memory until it is acknowledged. */
@@ -99,9 +100,44 @@ final class InflightWindow {
         startTimeouts();
         deliveries.forEach(inflight()::restore);
         context.receipts.resumed(deliveries);
-        InflightResender started = new InflightResender(context, inflight(), options, this::drop);
-        resender = context.receiver.limitsResends() ? started : null;
-        started.start(deliveries, onSent);
+        resend(deliveries, options, onSent);
+    }
+
+    private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
+        resender = new InflightResender(context, inflight(), options, this::drop);
+        resender.start(deliveries, onSent);
+    }
+
+    /** Like {@link #resume} on the same connection, where nothing may be sent twice [MQTT5-4.4.0-1]. */
+    void restore(List<Delivery> deliveries, DeliveryMemory memory, InflightResender.Options options, Runnable onSent) {
+        DeliveryMemory.PacketIds ids = memory.packetIds();
+        if (!ids.equals(DeliveryMemory.PacketIds.NONE)) {
+            inflight().restore(deliveries, ids);
+        }
+        if (!ids.moved().isEmpty() || !memory.retries().copies().isEmpty()) {
+            retries().restore(memory.retries());
+        }
+        if (deliveries.isEmpty()) {
+            onSent.run();
+            return;
+        }
+        startTimeouts();
+        context.receipts.resumed(deliveries);
+        Set<Integer> unsent = Set.copyOf(ids.unsent());
+        resend(
+                deliveries.stream()
+                        .filter(each -> unsent.contains(each.packetId()))
+                        .toList(),
+                options,
+                onSent);
+    }
+
+    DeliveryMemory.PacketIds memoryOfIds(Set<Integer> ofGroups) {
+        return inflight().memory(resender == null ? List.of() : resender.unsentIds(), ofGroups);
+    }
+
+    DeliveryMemory.Retries memoryOfRetries() {
+        return retries == null ? DeliveryMemory.Retries.NONE : retries.memory();
     }
 
     @Nullable
@@ -110,7 +146,9 @@ final class InflightWindow {
     }
 
     void pubAck(int packetId) {
-        if (retries == null || !retries.acknowledgeLate(packetId)) {
+        if (inflight != null && inflight.removeGivenBack(packetId)) {
+            onRoom.run();
+        } else if (retries == null || !retries.acknowledgeLate(packetId)) {
             pubComp(packetId);
         }
     }

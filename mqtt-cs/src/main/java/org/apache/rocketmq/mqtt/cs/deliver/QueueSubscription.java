@@ -30,7 +30,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     private final DeliveryContext context;
     private final QueueMerges merges;
-    private final @Nullable Absence absence;
+    final @Nullable Absence absence;
     Qos granted;
     /** One element: most messages are sent for one subscription, and need no list of their own then. */
     List<SubscriptionOptions> options = NO_OPTIONS;
@@ -63,7 +63,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     private boolean awaitsConfirmation;
 
     /** Revision up to which the retained messages were read: live messages up to it are duplicates. */
-    private long prefetchedUpTo;
+    long prefetchedUpTo;
 
     /** Null unless a long list of retained messages is read, or messages of it are awaited live. */
     @Nullable

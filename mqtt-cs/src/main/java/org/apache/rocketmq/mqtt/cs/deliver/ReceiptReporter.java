@@ -111,6 +111,11 @@ public final class ReceiptReporter {
         }
     }
 
+    /** The next gateway of the connection gets the answers. */
+    void forgetAll() {
+        unanswered = Map.of();
+    }
+
     /** A session that is not stored has ended. */
     void giveUp() {
         unanswered.values().forEach(each -> each.ifPresent(message -> report(message, Outcome.SESSION_ENDED)));

@@ -113,6 +113,11 @@ public final class ReplaySource extends MessageSource {
         sources.ready(this);
     }
 
+    /** How far the messages are sent. */
+    public ReplayPosition position() {
+        return position;
+    }
+
     /** Messages that are left out count too, so that many of them do not block the event loop. */
     @Override
     int deliver(int max) {

@@ -70,4 +70,19 @@ final class RetainedDeduplicator {
     List<TopicName> missing() {
         return List.copyOf(awaited.keySet());
     }
+
+    DeliveryMemory.RetainedLists memory(long prefetchedUpTo, List<DeliveryMemory.RestOfList> unfinished) {
+        return new DeliveryMemory.RetainedLists(prefetchedUpTo, unfinished, listOf(live), listOf(awaited));
+    }
+
+    private static List<DeliveryMemory.Revision> listOf(Map<TopicName, Long> revisions) {
+        return revisions.entrySet().stream()
+                .map(each -> new DeliveryMemory.Revision(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    void restore(DeliveryMemory.RetainedLists memory) {
+        memory.live().forEach(each -> live.put(each.topic(), each.number()));
+        memory.awaited().forEach(each -> awaited.put(each.topic(), each.number()));
+    }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -42,6 +43,26 @@ final class RetainedQuery {
         this.subscription = subscription;
         this.filter = filter;
         this.store = store;
+    }
+
+    /** Continues a query of the connection's last gateway. */
+    RetainedQuery(QueueSubscription subscription, DeliveryMemory.RestOfList rest, RetainedStore store) {
+        this(subscription, rest.filters().get(0), store);
+        otherFilters.addAll(rest.filters().subList(1, rest.filters().size()));
+        after = rest.after();
+        revision = rest.revision();
+        deduplicator = revision > 0 ? subscription.deduplicate() : null;
+        if (rest.pausesLive()) {
+            pauseLive();
+        }
+    }
+
+    DeliveryMemory.RestOfList rest() {
+        TopicName passed = page == null || nextInPage == 0
+                ? after
+                : page.messages().get(nextInPage - 1).topic();
+        return new DeliveryMemory.RestOfList(
+                Stream.concat(Stream.of(filter), otherFilters.stream()).toList(), passed, revision, pausing);
     }
 
     /** A query for the retained messages of some topics, for the same subscription. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -196,6 +197,21 @@ public final class RetainedSender extends MessageSource {
         return !withPage.isEmpty() || !withoutPage.isEmpty();
     }
 
+    List<DeliveryMemory.RestOfList> unfinished(QueueSubscription subscription) {
+        return Stream.concat(withPage.stream(), withoutPage.stream())
+                .filter(query -> query.subscription == subscription)
+                .map(RetainedQuery::rest)
+                .toList();
+    }
+
+    /** Continues the queries of a connection that has moved. */
+    void restore(QueueSubscription subscription, DeliveryMemory.RetainedLists memory, RetainedStore store) {
+        subscription.deduplicator = new RetainedDeduplicator();
+        subscription.deduplicator.restore(memory);
+        memory.unfinished().forEach(rest -> send(new RetainedQuery(subscription, rest, store)));
+        awaitMissing(new RetainedQuery(subscription, Objects.requireNonNull(subscription.filter), store));
+    }
+
     /** Ends all queries of a subscription. */
     void stop(QueueSubscription subscription) {
         Stream.concat(withPage.stream(), withoutPage.stream())
@@ -224,10 +240,14 @@ public final class RetainedSender extends MessageSource {
         end(query);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the task checks whether the subscription still exists
     private void end(RetainedQuery query) {
         pageBytes -= query.pageBytes();
         query.end();
+        awaitMissing(query);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the task checks whether the subscription still exists
+    private void awaitMissing(RetainedQuery query) {
         RetainedDeduplicator deduplicator = query.subscription.deduplicator;
         if (deduplicator != null && !deduplicator.isUsed()) {
             if (deduplicator.missing().isEmpty()) {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -197,5 +198,16 @@ final class RetryQueue {
         }
         long waited = Math.max(0, System.currentTimeMillis() - copy.storedAtMillis());
         return waited >= delay.toMillis() ? Duration.ZERO : delay.minusMillis(waited);
+    }
+
+    DeliveryMemory.Retries memory() {
+        List<Fingerprint> all = new ArrayList<>();
+        copies.forEach((copy, count) -> all.addAll(Collections.nCopies(count, copy)));
+        return new DeliveryMemory.Retries(all, List.copyOf(acknowledged));
+    }
+
+    void restore(DeliveryMemory.Retries memory) {
+        memory.copies().forEach(copy -> copies.merge(copy, 1, Integer::sum));
+        acknowledged.addAll(memory.acknowledged());
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionDelivery {
 
-    private final DeliveryContext context;
+    final DeliveryContext context;
     final InflightWindow window;
     final SourceScheduler sources;
     final QueueMerges merges;
@@ -146,11 +146,15 @@ public final class SessionDelivery {
             onSent.run();
         } else {
             sources.pause();
-            window.resume(deliveries, new ResentOptions(subscriptions, () -> replays), () -> {
+            window.resume(deliveries, resentOptions(), () -> {
                 sources.resume();
                 onSent.run();
             });
         }
+    }
+
+    ResentOptions resentOptions() {
+        return new ResentOptions(subscriptions, () -> replays);
     }
 
     /** Gets a share of a group's messages. {@link SharedGroup} must then give them to the result. */
@@ -173,10 +177,14 @@ public final class SessionDelivery {
 
     /** Prepares to read the retained messages for one SUBSCRIBE, whose start points are known. */
     public RetainedSender.Prefetch prefetchRetained(RetainedStore store) {
+        return retained().new Prefetch(store);
+    }
+
+    RetainedSender retained() {
         if (retained == null) {
             retained = new RetainedSender(context, window, sources);
         }
-        return retained.new Prefetch(store);
+        return retained;
     }
 
     /** Whether retained messages of an answered SUBSCRIBE are not sent yet. */

@@ -30,7 +30,7 @@ final class SourceScheduler implements SessionScheduler.Session {
     private boolean preferBlocked;
     private boolean isWindowFull;
 
-    private boolean isPaused;
+    private int pauses;
     /** Whether the session waits for its turn in the {@link SessionScheduler}. */
     private boolean isScheduled;
 
@@ -58,19 +58,19 @@ final class SourceScheduler implements SessionScheduler.Session {
         }
     }
 
-    /** No source delivers until {@link #resume}. */
+    /** No source delivers until {@link #resume} was called as often. */
     void pause() {
-        isPaused = true;
+        pauses++;
     }
 
     void resume() {
-        isPaused = false;
+        pauses--;
         schedule();
     }
 
     /** Asks for a turn on the event loop, if a source can deliver. */
     void schedule() {
-        if (!isScheduled && hasNext() && !isPaused && !output.isWaiting() && output.isWritable()) {
+        if (!isScheduled && hasNext() && pauses == 0 && !output.isWaiting() && output.isWritable()) {
             isScheduled = true;
             context.loop.scheduler.add(this);
         }
@@ -79,7 +79,7 @@ final class SourceScheduler implements SessionScheduler.Session {
     @Override
     public int deliverBatch() {
         isScheduled = false;
-        if (isPaused || output.isWaiting()) {
+        if (pauses > 0 || output.isWaiting()) {
             return 0; // the end of either schedules the session again
         }
         int left = MESSAGES_PER_BATCH;

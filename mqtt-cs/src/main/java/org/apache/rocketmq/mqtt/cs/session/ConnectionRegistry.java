@@ -39,7 +39,11 @@ public final class ConnectionRegistry {
     static final class ConnectionSlot {
         private final Claim claim;
         private final SessionOwner owner;
-        final long connectedAtMillis = System.currentTimeMillis();
+
+        // Of the CONNECT, which another gateway may have read.
+        volatile long connectedAtMillis = System.currentTimeMillis();
+        volatile long firstEpoch;
+
         final PublishPermit permit = new PublishPermit();
         /** Completes, on any thread, when all older connections of the client are closed. */
         final CompletionStage<Void> othersClosed;
@@ -56,6 +60,7 @@ public final class ConnectionRegistry {
                 @Nullable ConnectionSlot previous,
                 CompletionStage<Void> closedElsewhere) {
             this.claim = claim;
+            this.firstEpoch = claim.epoch();
             this.owner = owner;
             this.othersClosed =
                     previous == null ? closedElsewhere : previous.closed.thenCompose(done -> closedElsewhere);

@@ -42,11 +42,17 @@ final class NodeEvents {
     /** Creates the next event. */
     ClientEvent event(ConnectionSlot slot, Change change) {
         return new ClientEvent(
-                slot.claim().client(),
-                slot.claim().epoch(),
-                sequence.incrementAndGet(),
-                System.currentTimeMillis(),
-                change);
+                slot.claim().client(), slot.firstEpoch, sequence.incrementAndGet(), System.currentTimeMillis(), change);
+    }
+
+    Ticket.Events soFar(ConnectionSlot slot) {
+        return new Ticket.Events(slot.firstEpoch, slot.connectedAtMillis, sequence.get());
+    }
+
+    void continueAfter(Ticket.Events earlier, ConnectionSlot slot) {
+        slot.firstEpoch = earlier.epoch();
+        slot.connectedAtMillis = earlier.connectedAtMillis();
+        sequence.accumulateAndGet(earlier.sequence(), Math::max);
     }
 
     /** Reports a disconnect when the gateway of the next connection has told its address. */

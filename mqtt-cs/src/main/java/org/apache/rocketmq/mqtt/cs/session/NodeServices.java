@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -80,5 +81,10 @@ public record NodeServices(
                 new SubscribeChecks(permissions, settings.maxSubscriptionsPerClient()),
                 new NodeEvents(ports, registry),
                 observer);
+    }
+
+    /** Whether connections can leave this gateway and arrive at it. */
+    boolean canMoveSessions() {
+        return ports.sessions() instanceof SessionParking parking && parking.canPark();
     }
 }

@@ -142,6 +142,10 @@ final class PacketOrder {
         published = true;
     }
 
+    boolean hasPublished() {
+        return published;
+    }
+
     private boolean mayStart(Object input) {
         boolean isSubscribing = session.subscribes.isSubscribing();
         boolean isUnsubscribing = session.isUnsubscribing();

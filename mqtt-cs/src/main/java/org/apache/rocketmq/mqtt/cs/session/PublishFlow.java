@@ -123,6 +123,16 @@ final class PublishFlow {
         }
     }
 
+    List<Integer> unreleased() {
+        return unreleased.stream().boxed().toList();
+    }
+
+    /** The last gateway of this connection has stored these messages of QoS 2. */
+    void arrive(List<Integer> packetIds) {
+        packetIds.forEach(unreleased::set);
+        packetIds.forEach(earlierUnreleased::remove);
+    }
+
     boolean isStoring() {
         return storing > 0;
     }

@@ -31,6 +31,10 @@ final class Reauthentication {
         this.onRenewed = onRenewed;
     }
 
+    boolean isRunning() {
+        return exchange != null;
+    }
+
     void onAuth(Auth packet) {
         Supplier<@Nullable AuthExchange> authentication = connection.client().authentication();
         String method = connection.client().requested().text(Property.AUTHENTICATION_METHOD);

@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.Future;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -27,6 +29,7 @@ import org.apache.rocketmq.mqtt.cs.codec.Packet;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
@@ -59,6 +62,10 @@ final class Session {
     private @Nullable Future<?> startTimeout;
 
     private boolean accepted;
+
+    // Steps of a Departure: the subscriptions are final, and then the whole state.
+    boolean isLeaving;
+    boolean isParking;
 
     /** They fail if the session ends before its answer. */
     private List<CompletableFuture<Void>> operatorRequests = List.of();
@@ -150,7 +157,9 @@ final class Session {
                     () -> writer.flush(() -> subscribeAutomatically(state, () -> {
                         events.connected();
                         accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
-                        resume(state, directQueue, now, absence);
+                        node.meters().resumed.increment();
+                        resume(state, now, absence, Collections.emptySet());
+                        delivery.resume(state.inflight()); // with the options of the subscriptions
                         listener.started(true);
                     })),
                     fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
@@ -189,6 +198,9 @@ final class Session {
 
     /** See {@link SubscriptionEditor}. An existing subscription keeps its options. */
     CompletionStage<Void> subscribeForOperator(TopicFilter filter, Qos qos) {
+        if (isLeaving) {
+            return CompletableFuture.failedStage(notConnected(client().id()));
+        }
         SubscriptionState existing = subscriptions.find(filter);
         Subscription wanted = new Subscription(
                 filter,
@@ -221,6 +233,9 @@ final class Session {
 
     /** @return whether the client had the subscription */
     CompletionStage<Boolean> unsubscribeForOperator(TopicFilter filter) {
+        if (isLeaving) {
+            return CompletableFuture.failedStage(notConnected(client().id()));
+        }
         boolean existed = subscriptions.unsubscribe(List.of(filter)).contains(ReasonCode.SUCCESS);
         return writer.flush().handle((stored, fault) -> {
             if (fault != null) {
@@ -235,19 +250,28 @@ final class Session {
                 Category.RETRY, "client " + client + " is connecting or leaving (expected: try again)");
     }
 
+    /** Continues a session that has moved here with its connection, instead of {@link #start}. */
+    void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
+        LightQueues queues = node.ports().queues();
+        accepted = true;
+        events.arrived(ticket.events());
+        resume(state, queues.recentPoint(), new Absence(queues, ownership.owner(), ticket.delivery()), routed);
+        publishes.arrive(ticket.input().unreleased());
+        new DeliveryMove(delivery).arrive(state.inflight(), ticket.delivery(), subscribes.retainedOfClient());
+    }
+
     /** @param now where queues start that have no stored position */
-    private void resume(SessionState state, QueueName directQueue, StartPoint now, Absence absence) {
-        node.meters().resumed.increment();
+    private void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
+        QueueName directQueue = node.ports().queues().peerQueueOf(client().id());
         publishes.resume(state.received());
         delivery.resume(directQueue, state.positions().getOrDefault(directQueue, now), absence, Qos.EXACTLY_ONCE);
-        subscriptions.resume(state, now, absence);
+        subscriptions.resume(state, now, absence, routed);
         StartPoint retries = state.positions().get(node.ports().queues().retryQueueOf(client().id()));
         if (retries != null) {
             delivery.resumeRetries(retries, absence);
         }
         delivery.skipSent(state);
         delivery.countExpired(state, events::messagesExpired);
-        delivery.resume(state.inflight()); // with the options of the subscriptions
     }
 
     private void accept(boolean sessionPresent, PacketProperties answer) {
@@ -270,6 +294,9 @@ final class Session {
     }
 
     private void writeRefused(Throwable fault) {
+        if (isParking) {
+            return; // parking has fenced the claim, or is refused too
+        }
         if (GatewayException.of(fault).category() == Category.REFUSED) {
             connection.closeAfterAcks(ownership.takeoverReason(), fault.toString());
         } else {
@@ -334,13 +361,28 @@ final class Session {
         }
     }
 
+    /** Releases all resources of a parked session, instead of {@link #end}. */
+    void leave() {
+        events.left();
+        List<SessionChange> unusedSinceParking = writer.close();
+        try {
+            closeParts();
+        } finally {
+            ownership.leave();
+        }
+    }
+
+    private void closeParts() {
+        delivery.close(); // first, so that no subscription has to search its part in a long list
+        subscriptions.close();
+        subscribes.close();
+        operatorRequests.forEach(each -> each.completeExceptionally(notConnected(client().id())));
+    }
+
     private void release(DisconnectReason reason, @Nullable Long newExpirySeconds) {
         List<SessionChange> unwritten = delivery.withOffsets(writer.close());
         try {
-            delivery.close(); // first, so that no subscription has to search its part in a long list
-            subscriptions.close();
-            subscribes.close();
-            operatorRequests.forEach(each -> each.completeExceptionally(notConnected(client().id())));
+            closeParts();
         } finally { // [MQTT-3.1.2-8] [MQTT-3.14.4-3]
             ownership.end(unwritten, reason, accepted, newExpirySeconds);
         }

@@ -43,19 +43,30 @@ final class SessionEvents {
         this.events = node.ports().events();
     }
 
-    void connected() {
+    void arrived(Ticket.Events earlier) {
+        count(1);
+        node.events().continueAfter(earlier, ownership.slot());
+    }
+
+    void left() {
+        count(-1);
+    }
+
+    private void count(int change) {
         if (connection.client().isStored()) {
-            node.events().stored.up();
+            node.events().stored.add(change);
         }
+    }
+
+    void connected() {
+        count(1);
         if (events.areUsed()) {
             add(new Connected(describeConnection()));
         }
     }
 
     void disconnected(DisconnectReason reason, String detail, Collection<SubscriptionState> subscriptions) {
-        if (connection.client().isStored()) {
-            node.events().stored.down();
-        }
+        count(-1);
         if (!events.areUsed()) {
             return;
         }

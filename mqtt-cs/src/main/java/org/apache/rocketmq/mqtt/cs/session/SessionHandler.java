@@ -13,11 +13,15 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -25,6 +29,7 @@ import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
+import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
 import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
@@ -42,6 +47,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class SessionHandler extends ChannelInboundHandlerAdapter
         implements ClientConnection, PendingFlushes.Output {
+
+    /** In the pipeline. */
+    public static final String NAME = "session";
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionHandler.class);
 
@@ -77,8 +85,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Null unless the client's credentials expire. */
     private @Nullable Future<?> credentialsTimer;
 
+    private @Nullable Instant credentialsUntil;
+
     /** Null unless the gateway has begun to close the connection. */
     private @Nullable LastAcks lastAcks;
+
+    /** Null unless the connection is at a front. */
+    private @Nullable Departure departure;
 
     private boolean unflushed;
     /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
@@ -92,6 +105,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     private boolean inputEnded;
     private boolean ended;
+
+    /** Null unless the connection has ended. One that has moved goes on. */
+    @Nullable
+    DisconnectReason endReason;
 
     public SessionHandler(
             ConnectedClient client,
@@ -150,9 +167,24 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
      * @param answer properties for the CONNACK
      */
     public void start(Owned owned, PacketProperties answer) {
+        open();
+        session.start(owned, answer, this::started);
+    }
+
+    /** Instead of {@link #start}, for a connection that has moved here. */
+    void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
+        open();
+        session.arrive(state, ticket, routed);
+        started(ticket.input().hasPublished());
+    }
+
+    private void open() {
         node.meters().connections.up();
         channel.config().setAutoClose(false); // after a failed write, the socket may still have packets to read
-        session.start(owned, answer, this::started);
+        if (channel instanceof FrontConnection && inbound instanceof PacketDecoder decoder) {
+            departure = new Departure(this, node, ownership, channel, decoder);
+            channel.pipeline().addBefore(NAME, "departure", departure);
+        }
     }
 
     private void started(boolean isResumed) {
@@ -168,6 +200,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Closes the connection when the client's credentials expire; never if the time is null. */
     private void closeAt(@Nullable Instant until) {
+        credentialsUntil = until;
         cancelCredentialsTimer();
         if (until != null && !ended) {
             Instant now = Instant.now();
@@ -182,6 +215,24 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (credentialsTimer != null) {
             credentialsTimer.cancel(false);
         }
+    }
+
+    /** Whether the client is in the middle of a login. */
+    boolean isLoggingIn() {
+        return !session.isAccepted() || (reauthentication != null && reauthentication.isRunning());
+    }
+
+    /** Whether all packets that were read are finished. */
+    boolean isIdle() {
+        return requests.isEmpty();
+    }
+
+    Ticket.Login login() {
+        return Ticket.Login.of(client, credentialsUntil);
+    }
+
+    boolean hasPublished() {
+        return order.hasPublished();
     }
 
     Session session() {
@@ -405,7 +456,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     public void closeAfterAcks(DisconnectReason reason, String detail) {
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
-        if (!session.isAccepted() || inputEnded) {
+        if (!session.isAccepted() || inputEnded || session.isParking) {
             close.run();
         } else if (lastAcks == null || (lastAcks.reason == DisconnectReason.SHUTDOWN && reason != lastAcks.reason)) {
             lastAcks = new LastAcks(reason, session.delivery, session.writer, close, lastAcks);
@@ -432,6 +483,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     }
 
     private void closeIfIdle() {
+        if (departure != null) {
+            departure.requestsFinished();
+        }
         if (closing != null && requests.isEmpty()) {
             close(closing, "");
         }
@@ -498,21 +552,33 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         if (session.isAccepted()) {
             disconnects.tell(reason.reasonCode(), reason.tag());
         }
-        ended = true;
+        endReason = reason;
         LOG.debug(
                 "client={} remote={} reason={} {}", client.id(), client.person().address(), reason.tag(), detail);
         node.meters().ended(reason).increment();
+        stop();
+        try {
+            session.end(cause, reason, detail, disconnects.newExpirySeconds);
+        } finally {
+            closeChannel();
+        }
+    }
+
+    /** The session is parked, and its connection goes on at another gateway. */
+    void leave() {
+        stop();
+        session.leave();
+        channel.flush();
+    }
+
+    private void stop() {
+        ended = true;
         node.meters().connections.down();
         stopReading();
         cancelCredentialsTimer();
         order.close();
         if (rateLimiter != null) {
             rateLimiter.close();
-        }
-        try {
-            session.end(cause, reason, detail, disconnects.newExpirySeconds);
-        } finally {
-            closeChannel();
         }
     }
 

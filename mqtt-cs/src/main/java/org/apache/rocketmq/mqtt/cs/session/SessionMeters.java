@@ -34,10 +34,15 @@ public final class SessionMeters {
     final Counter subscriptionsRefused;
     final Counter subscriptionsFailed;
     final Counter acks;
+    final Counter left;
+    final Counter arrived;
+    final Counter stayed;
+    private final Counter notMoved;
     private final LogThrottle tooLarge = LogThrottle.everyTenSeconds(System::nanoTime);
     private final LogThrottle unstored = LogThrottle.everyTenSeconds(System::nanoTime);
     private final LogThrottle delayed = LogThrottle.everyTenSeconds(System::nanoTime);
     private final LogThrottle unsubscribed = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle unmoved = LogThrottle.everyTenSeconds(System::nanoTime);
     private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
@@ -52,6 +57,10 @@ public final class SessionMeters {
         subscriptionsRefused = meters.counter("mqtt_subscriptions_refused");
         subscriptionsFailed = meters.discard("subscription_failed");
         acks = meters.counter("mqtt_acks_in");
+        left = meters.counter("mqtt_moves", "result", "left");
+        arrived = meters.counter("mqtt_moves", "result", "arrived");
+        stayed = meters.counter("mqtt_moves", "result", "stayed");
+        notMoved = meters.counter("mqtt_moves", "result", "failed");
         publishes = Arrays.stream(Qos.values())
                 .map(qos -> meters.counter("mqtt_publish_in", "qos", Integer.toString(qos.level())))
                 .toList();
@@ -81,6 +90,17 @@ public final class SessionMeters {
                     address,
                     fault.detail(),
                     tooLarge.suppressed());
+        }
+    }
+
+    void notMoved(String client, String cause) {
+        notMoved.increment();
+        if (unmoved.isDue()) {
+            LOG.warn(
+                    "client={} connection not moved: {}; {} others since the last such line",
+                    LogText.of(client),
+                    cause,
+                    unmoved.suppressed());
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -52,6 +54,9 @@ public final class SessionOwnership {
     private @Nullable ConnectionSlot slot;
     /** The changes that the claim before this one has not written. */
     private CompletionStage<List<SessionChange>> inherited = NO_CHANGES;
+
+    /** Null unless another gateway has accepted the connection. */
+    private Ticket.@Nullable Terms moved;
 
     private boolean isStored;
     private boolean ended;
@@ -90,16 +95,36 @@ public final class SessionOwnership {
      */
     public void acquire(Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
         LightQueues queues = node.ports().queues();
-        node.registry().claimRequested(client);
-        CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart);
-        PortCall.call(
-                owner,
+        claim(
                 () -> sessions.claim(new ClaimRequest(
                         client,
                         cleanStart,
                         expirySeconds,
                         will,
                         expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()))),
+                onDone,
+                onFailure);
+    }
+
+    /** Like {@link #acquire}, for a connection that moves here. */
+    void unpark(Ticket ticket, Payload seal, Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
+        moved = ticket.terms();
+        claim(() -> parking().unpark(ticket.claim(), seal), onDone, onFailure);
+    }
+
+    private SessionParking parking() {
+        return (SessionParking) sessions;
+    }
+
+    private void claim(
+            Supplier<CompletionStage<Claimed>> request,
+            Consumer<@Nullable Owned> onDone,
+            Consumer<Throwable> onFailure) {
+        node.registry().claimRequested(client);
+        CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart && moved == null);
+        PortCall.call(
+                owner,
+                request,
                 claimed -> {
                     try {
                         claimed(claimed, answered, onDone, onFailure);
@@ -120,7 +145,7 @@ public final class SessionOwnership {
             Consumer<@Nullable Owned> onDone,
             Consumer<Throwable> onFailure) {
         claim = claimed.claim();
-        isStored = expirySeconds != 0 || claimed.isPresent();
+        isStored = moved != null ? moved.isStored() : expirySeconds != 0 || claimed.isPresent();
         if (isStored) {
             unwritten.claimed(claimed.claim());
         }
@@ -232,7 +257,7 @@ public final class SessionOwnership {
                 held,
                 () -> inherited.thenCompose(last -> {
                     unwritten.closed(held, last);
-                    return release(held, last);
+                    return moved == null ? release(held, last) : endWithWill(held, last);
                 }));
     }
 
@@ -241,7 +266,7 @@ public final class SessionOwnership {
     }
 
     boolean hasWill() {
-        return will != null;
+        return will != null || (moved != null && moved.hasWill());
     }
 
     /** Whether the store keeps the state of the session. */
@@ -299,17 +324,48 @@ public final class SessionOwnership {
         if (newExpirySeconds != null && isStored) {
             last.add(new SessionChange.ExpiresAfter(newExpirySeconds));
         }
-        if (will == null || !accepted || reason.discardsWill()) {
+        if (!hasWill() || !accepted || reason.discardsWill()) {
             // without the will [MQTT-3.1.2-10] [MQTT-3.14.4-3]
             endClaim("claim of " + client, held, () -> release(held, last));
             return;
         }
-        endClaim(
-                "will and claim of " + client,
-                held,
-                () -> untilDone(last, some -> sessions.end(held, some))
-                        .thenCompose(due -> due.map(owned -> node.wills().publishEnded(owned, loop))
-                                .orElse(CompletableFuture.completedStage(null))));
+        endClaim("will and claim of " + client, held, () -> endWithWill(held, last));
+    }
+
+    private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {
+        return untilDone(last, some -> sessions.end(held, some))
+                .thenCompose(due -> due.map(owned -> node.wills().publishEnded(owned, loop))
+                        .orElse(CompletableFuture.completedStage(null)));
+    }
+
+    Ticket.Terms terms() {
+        return new Ticket.Terms(cleanStart, expirySeconds, isStored, hasWill());
+    }
+
+    /** If it succeeds, {@link #leave} or {@link #endParked} must follow. */
+    CompletionStage<Void> park(List<SessionChange> last, Payload seal, Duration patience) {
+        Claim held = slot().claim();
+        return Retry.untilDone(loop, LONGEST_PAUSE, failures -> parking().park(held, last, seal, patience));
+    }
+
+    /** Gives a parked client up, instead of {@link #end}. */
+    void leave() {
+        ended = true;
+        unwritten.closed(slot().claim(), List.of());
+        unwritten.ended(slot().claim(), loop);
+        node.registry().remove(slot());
+    }
+
+    /** The session has ended while it was parked, so {@link #end} had no effect on the metadata. */
+    void endParked(Payload seal, DisconnectReason reason) {
+        CompletionStage<Void> unused = node.pendingWrites()
+                .add(
+                        "parked claim of " + client,
+                        () -> parking()
+                                .unpark(slot().claim(), seal)
+                                .thenCompose(again -> reason.discardsWill()
+                                        ? release(again.claim(), List.of())
+                                        : endWithWill(again.claim(), List.of())));
     }
 
     /** The next connection finds its offsets by itself, and its CONNACK should not wait until they are written. */

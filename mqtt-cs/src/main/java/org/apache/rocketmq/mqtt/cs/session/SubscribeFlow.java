@@ -155,10 +155,7 @@ final class SubscribeFlow {
         if (connection.hasEnded()) {
             return;
         }
-        RetainedSender.Prefetch prefetch = delivery.prefetchRetained(
-                settings.protocol().hasPrivateP2p()
-                        ? new OwnRetainedMessages(retained, connection.client().id())
-                        : retained);
+        RetainedSender.Prefetch prefetch = delivery.prefetchRetained(retainedOfClient());
         Set<SubscriptionState> added = new HashSet<>(1); // the packet may repeat a filter
         for (Request request : pending.requests) {
             SubscriptionState subscription = request.subscription;
@@ -175,6 +172,12 @@ final class SubscribeFlow {
             pending.cancelTimeout();
             answerNext();
         });
+    }
+
+    RetainedStore retainedOfClient() {
+        return settings.protocol().hasPrivateP2p()
+                ? new OwnRetainedMessages(retained, connection.client().id())
+                : retained;
     }
 
     private void answerNext() {

@@ -101,6 +101,12 @@ final class SubscriptionState {
         return new SessionChange.Subscribed(filter, wanted.qos(), queueOf(filter, queues), from, wanted.options());
     }
 
+    /** The change that parks the subscription of a clean session. Positions in light queues follow by themselves. */
+    SessionChange parked(LightQueues queues) {
+        return change(
+                queues, replay == null ? StartPoint.EARLIEST : replay.position().stored());
+    }
+
     /** The name under which a session stores its position for a filter. */
     static QueueName queueOf(TopicFilter filter, LightQueues queues) {
         return ReplayFilter.isOne(filter.value()) ? ReplayFilter.queueOf(filter) : queues.queueOf(filter);

@@ -125,8 +125,9 @@ final class Subscriptions {
      * missing.
      *
      * @param now start point of subscriptions without a stored one
+     * @param routed routes that the caller has added; those that the subscriptions own from now on are taken out
      */
-    void resume(SessionState state, StartPoint now, Absence absence) {
+    void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
         Set<TopicFilter> forbidden = checks.findForbidden(connection.client(), state.subscriptions());
         forbidden.forEach(this::storeEnd);
         state.subscriptions().forEach((filter, qos) -> {
@@ -152,8 +153,11 @@ final class Subscriptions {
                 subscription.delivery = delivery.resume(queue, from, absence, qos);
                 subscription.delivery.grant(subscription.wanted);
                 meters.subscriptions.up();
-                subscription.delivery.awaitRoute();
-                addMissingRoute(subscription);
+                subscription.routed = routed.remove(filter);
+                if (!subscription.routed) {
+                    subscription.delivery.awaitRoute();
+                    addMissingRoute(subscription);
+                }
             }
         });
     }

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.deliver;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.QueuePosition;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+
+/**
+ * Ends the delivery to a connection at one gateway, and continues it at the next. Messages stay in flight, so a move does
+ * not wait for the client. No state; event loop only.
+ */
+public record DeliveryMove(SessionDelivery delivery) {
+    /** Shared groups give the client no further messages, until {@link #stay}. */
+    public void pauseGroups() {
+        delivery.shared.pause();
+    }
+
+    public void stay() {
+        delivery.shared.proceed();
+    }
+
+    /** Whether groups would give messages to other members that this client may still acknowledge. */
+    public boolean owesGroups() {
+        return !delivery.shared.unacknowledged().isEmpty();
+    }
+
+    /** Whether the client has messages of groups that cannot move with it. */
+    public boolean holdsGroupMessages() {
+        return !delivery.shared.isSettled();
+    }
+
+    /** Starts no further message. Those that wait for the session store are still sent. */
+    public void pause() {
+        delivery.sources.pause();
+    }
+
+    /** Ends all output, and returns what the session store lacks of the positions and of the messages in flight. */
+    public List<SessionChange> stop() {
+        delivery.context.output.close();
+        List<SessionChange> changes = new ArrayList<>();
+        for (QueueSubscription each : delivery.subscriptions) {
+            QueuePosition position = each.position();
+            position.next()
+                    .marks()
+                    .forEach((broker, place) -> changes.add(new SessionChange.Moved(each.queue, broker, place)));
+            position.early()
+                    .forEach((broker, places) -> changes.add(new SessionChange.SentAhead(each.queue, broker, places)));
+        }
+        if (!delivery.context.writer.isStored()) {
+            Set<Integer> ofGroups = delivery.shared.unacknowledged();
+            delivery.window.inflight().all().stream()
+                    .filter(each -> !ofGroups.contains(each.packetId()))
+                    .forEach(each -> changes.add(new SessionChange.Sent(each)));
+        }
+        return delivery.withOffsets(changes);
+    }
+
+    /** To be called after {@link #stop}. */
+    public DeliveryMemory memory() {
+        DeliveryMemory.AbsenceEnd absence = DeliveryMemory.AbsenceEnd.NONE;
+        Map<String, DeliveryMemory.RetainedLists> lists = new HashMap<>();
+        for (QueueSubscription each : delivery.subscriptions) {
+            absence = each.absence == null ? absence : each.absence.memory(); // they share one
+            DeliveryMemory.RetainedLists own = Objects.requireNonNullElseGet(
+                            each.deduplicator, RetainedDeduplicator::new)
+                    .memory(each.prefetchedUpTo, delivery.retained().unfinished(each));
+            if (!own.equals(DeliveryMemory.RetainedLists.NONE)) {
+                lists.put(each.queue.value(), own);
+            }
+        }
+        return new DeliveryMemory(
+                absence,
+                delivery.window.memoryOfIds(delivery.shared.unacknowledged()),
+                delivery.window.memoryOfRetries(),
+                lists);
+    }
+
+    /** The session is parked, and will be closed. */
+    public void leave(Duration patience) {
+        delivery.context.receipts.forgetAll();
+        delivery.shared.moves(patience);
+    }
+
+    /** To be called when the subscriptions are resumed. */
+    public void arrive(List<Delivery> inflight, DeliveryMemory memory, RetainedStore store) {
+        delivery.sources.pause();
+        for (QueueSubscription each : delivery.subscriptions) {
+            DeliveryMemory.RetainedLists lists =
+                    memory.lists().getOrDefault(each.queue.value(), DeliveryMemory.RetainedLists.NONE);
+            each.prefetchedUpTo = lists.prefetchedUpTo();
+            if (!lists.unfinished().isEmpty() || !lists.awaited().isEmpty()) {
+                delivery.retained().restore(each, lists, store);
+            }
+        }
+        delivery.window.restore(inflight, memory, delivery.resentOptions(), delivery.sources::resume);
+    }
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
+import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
+import org.apache.rocketmq.mqtt.common.port.internal.BanRules;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.codec.Dialect;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
+import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket;
+import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
+import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
+import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Continues a connection after its {@link Departure} from another gateway, and then replaces itself with a {@link
+ * SessionHandler}. The client gets no CONNACK, and its packets stay undecoded until then. Event loop only.
+ */
+public final class Arrival extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(Arrival.class);
+
+    private final EventLoopServices loop;
+    private final NodeServices node;
+    private final Channel channel;
+    private final PacketDecoder decoder;
+    private final FrontConnection.Handover handover;
+    private final SessionOwner owner;
+
+    /** Routes that this handler must remove, unless a subscription takes them. */
+    private final Set<TopicFilter> routed = new HashSet<>();
+    /** Requests for the session, which does not run yet. */
+    private final Set<Object> requests = new LinkedHashSet<>(0);
+
+    private @Nullable SessionOwnership ownership;
+    private boolean isDone;
+
+    /** @param channel a {@link FrontConnection} */
+    public Arrival(EventLoopServices loop, Channel channel, PacketDecoder decoder, FrontConnection.Handover handover) {
+        this.loop = loop;
+        this.node = loop.node();
+        this.channel = channel;
+        this.decoder = decoder;
+        this.handover = handover;
+        this.owner = new ChannelOwner(channel);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        decoder.hold(HoldReason.MOVING);
+        PortCall.execute(loop.executor(), () -> PortCall.run(this::begin, owner)); // when the pipeline is complete
+    }
+
+    private void begin() {
+        Ticket ticket;
+        try {
+            ticket = Ticket.decode(handover.ticket());
+        } catch (IllegalArgumentException e) { // a gateway of a later release may read it
+            decline("", "its ticket cannot be read: " + LogText.of(String.valueOf(e.getMessage())));
+            return;
+        }
+        String client = ticket.claim().client().value();
+        if (!node.canMoveSessions() || !node.ports().nodes().isLeaseSure()) {
+            decline(client, "the metadata is not available");
+        } else if (ticket.routes().isEmpty()) {
+            unpark(ticket);
+        } else {
+            for (TopicFilter filter : ticket.routes()) {
+                PortCall.call(
+                        owner,
+                        () -> node.ports().routes().add(filter),
+                        added -> routeAdded(filter, ticket),
+                        fault -> decline(client, GatewayException.plainText(fault)));
+            }
+        }
+    }
+
+    private void routeAdded(TopicFilter filter, Ticket ticket) {
+        if (isDone || !routed.add(filter)) {
+            node.ports().routes().remove(filter);
+        } else if (routed.size() == ticket.routes().size()) {
+            unpark(ticket);
+        }
+    }
+
+    private void unpark(Ticket ticket) {
+        if (isDone) {
+            return;
+        }
+        ClientId client = ticket.claim().client();
+        SessionOwnership requested = new SessionOwnership(
+                loop, owner, client, ticket.terms().cleanStart(), ticket.terms().expirySeconds(), null);
+        ownership = requested;
+        requested.unpark(
+                ticket,
+                Ticket.sealOf(handover.ticket()),
+                owned -> {
+                    if (owned == null) {
+                        refuse(ticket);
+                    } else {
+                        accept(ticket, requested, owned);
+                    }
+                },
+                fault -> {
+                    if (GatewayException.of(fault).category() == Category.REFUSED) {
+                        refuse(ticket);
+                    } else {
+                        decline(client.value(), GatewayException.plainText(fault));
+                    }
+                });
+    }
+
+    private void accept(Ticket ticket, SessionOwnership acquired, SessionOwnership.Owned owned) {
+        ConnectedClient client = clientOf(ticket);
+        decoder.continueAfterConnect(client.dialect(), ticket.input().aliases());
+        SessionHandler handler = new SessionHandler(client, loop, channel, decoder, acquired, owned);
+        ownership = null; // belongs to the session now
+        channel.pipeline().replace(this, SessionHandler.NAME, handler);
+        try {
+            handler.arrive(owned.claimed().state(), ticket, routed);
+        } finally {
+            finish();
+        }
+        node.connectionLimiter().connected(channel);
+        node.meters().arrived.increment();
+        ((FrontConnection) channel).resumed();
+        if (node.ports().authenticator() instanceof BanRules bans && bans.isBanned(client.person())) {
+            owner.end(EndRequest.DISMISSED);
+        }
+        decoder.release(HoldReason.MOVING);
+        for (Object request : requests) { // behind the packets that have waited
+            PortCall.execute(channel.eventLoop(), () -> channel.pipeline().fireUserEventTriggered(request));
+        }
+    }
+
+    private ConnectedClient clientOf(Ticket ticket) {
+        Ticket.Login login = ticket.login();
+        ConnectionOrigin origin = ConnectionOrigin.of(channel);
+        ClientId id = ticket.claim().client();
+        Credentials credentials = new Credentials(id, login.user(), null, origin.address(), origin.certificate());
+        Authenticator authenticator = node.ports().authenticator();
+        String method = login.method();
+        SessionOwner connection = owner; // the session must not keep this handler and its ticket
+        return new ConnectedClient(
+                new Person(id, login.user(), origin.address()),
+                login.dialect(),
+                ticket.terms().isStored(),
+                login.keepAliveSeconds(),
+                login.until(),
+                login.requested(),
+                method == null ? null : () -> AuthExchange.begin(authenticator, connection, method, credentials));
+    }
+
+    /** The front tries again, here or at another gateway. */
+    private void decline(String client, String cause) {
+        if (!isDone) {
+            finish();
+            node.meters().notMoved(client, cause + ", the front tries again");
+            ((FrontConnection) channel).handOver(handover, decoder.takeUnread());
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+    private void refuse(Ticket ticket) {
+        finish();
+        node.meters().notMoved(ticket.claim().client().value(), "it has connected again, or its ticket is not valid");
+        Dialect dialect = ticket.login().dialect();
+        if (dialect.isMqtt5()) { // [MQTT5-3.1.4-3]
+            OutgoingPacket last = new OutgoingPacket.Disconnect(ReasonCode.SESSION_TAKEN_OVER, PacketProperties.NONE);
+            channel.writeAndFlush(last.encode(channel.alloc(), dialect));
+        }
+        channel.close();
+    }
+
+    private void finish() {
+        isDone = true;
+        routed.forEach(node.ports().routes()::remove);
+        routed.clear();
+        if (ownership != null) {
+            ownership.cancel();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof MoveRequest || event instanceof EndRequest || event instanceof Fault) {
+            requests.add(event);
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        finish();
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
+        LOG.error(
+                "remote={} moved connection failed",
+                ConnectionOrigin.of(channel).address(),
+                fault);
+        channel.close();
+    }
+}

@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
+import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
+
+/**
+ * Moves a {@link FrontConnection} away from this gateway, in the {@linkplain Step steps} below; {@link Arrival} continues
+ * it. Stands before the {@link SessionHandler} in the pipeline. Event loop only.
+ */
+final class Departure extends ChannelInboundHandlerAdapter {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(5);
+    private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
+
+    private final SessionHandler handler;
+    private final Session session;
+    private final NodeServices node;
+    private final SessionOwnership ownership;
+    private final Channel channel;
+    private final PacketDecoder decoder;
+
+    private Step step = Step.NONE;
+    private boolean isRequired;
+    private long begunAt;
+    /** Grows when a move is given up, so that its callbacks have no effect. */
+    private int attempt;
+
+    private enum Step {
+        NONE,
+        /** The client finishes what cannot move: a login, and the messages of shared groups. */
+        AWAITS_CLIENT,
+        /** No further packet is read, and the earlier ones are finished. */
+        ANSWERS,
+        /** No further message is delivered, and packets that wait for the session store are sent. */
+        WRITES,
+        /** The metadata decides whether the session moves, or was taken over before. */
+        PARKS
+    }
+
+    Departure(
+            SessionHandler handler,
+            NodeServices node,
+            SessionOwnership ownership,
+            Channel channel,
+            PacketDecoder decoder) {
+        this.handler = handler;
+        this.session = handler.session();
+        this.node = node;
+        this.ownership = ownership;
+        this.channel = channel;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object packet) {
+        ctx.fireChannelRead(packet);
+        if (node.settings().restarts().movesAfterEachPacket()) {
+            begin(MoveRequest.IF_EASY);
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof MoveRequest request) {
+            begin(request);
+        } else if (step == Step.NONE || !(event instanceof EndRequest request)) {
+            ctx.fireUserEventTriggered(event);
+        } else if (request == EndRequest.STOP) {
+            isRequired = true;
+        } else if (step != Step.PARKS) {
+            endHere(request);
+        } else if (request != EndRequest.TAKEN_OVER) { // then the metadata refuses to park the session
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    private void begin(MoveRequest request) {
+        isRequired |= request == MoveRequest.REQUIRED;
+        if (step != Step.NONE) {
+            return;
+        }
+        if (!node.canMoveSessions()) {
+            giveUp(Feature.NOT_YET);
+        } else if (!isRequired && (awaitsClient() || !node.ports().nodes().isLeaseSure())) {
+            stay();
+        } else {
+            step = Step.AWAITS_CLIENT;
+            begunAt = now();
+            proceed();
+        }
+    }
+
+    private boolean awaitsClient() {
+        return handler.isLoggingIn() || delivery().owesGroups();
+    }
+
+    void requestsFinished() {
+        if (step == Step.ANSWERS) {
+            handler.execute(inThisAttempt(() -> {
+                if (step == Step.ANSWERS && isSettled()) {
+                    write();
+                }
+            }));
+        }
+    }
+
+    private void proceed() {
+        if (step.compareTo(Step.WRITES) >= 0) {
+            return;
+        }
+        if (step == Step.AWAITS_CLIENT && (decoder.isEnding() || handler.hasInputEnded())) {
+            step = Step.NONE; // the channel will be closed
+            return;
+        }
+        Duration longest = isRequired ? node.settings().closeTimeout() : LONGEST_IF_EASY;
+        long waited = now() - begunAt;
+        delivery().pauseGroups();
+        // After that time, other members get the messages, as they do when a member is silent.
+        boolean isDone = !delivery().owesGroups() || (isRequired && waited > longest.toNanos() / 2);
+        if (step != Step.AWAITS_CLIENT
+                || (isDone && !handler.isLoggingIn() && !delivery().holdsGroupMessages())) {
+            step = Step.ANSWERS;
+            decoder.hold(HoldReason.MOVING);
+        }
+        if (step == Step.ANSWERS && isSettled()) {
+            write();
+        } else if (waited > longest.toNanos()) {
+            giveUp(step == Step.ANSWERS ? "its requests are not finished" : "it does not answer");
+        } else {
+            if (step == Step.ANSWERS && handler.isLoggingIn()) { // its AUTH has waited behind other packets
+                step = Step.AWAITS_CLIENT;
+                decoder.release(HoldReason.MOVING);
+            }
+            Future<?> unused = handler.schedule(inThisAttempt(this::proceed), CHECK_INTERVAL);
+        }
+    }
+
+    private boolean isSettled() {
+        return handler.isIdle()
+                && !handler.isLoggingIn()
+                && session.subscriptions.all().stream().allMatch(SubscriptionState::isDelivering);
+    }
+
+    private void write() {
+        step = Step.WRITES;
+        session.isLeaving = true;
+        delivery().pause();
+        Runnable next = inThisAttempt(this::park);
+        session.writer.flush(() -> handler.execute(next)); // behind the other callbacks of this write
+    }
+
+    private void park() {
+        if (decoder.ignoresHolds()) {
+            return; // the gateway is closing the connection
+        }
+        step = Step.PARKS;
+        session.isParking = true;
+        List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
+        List<SessionChange> changes = new ArrayList<>();
+        unstored.forEach(each -> changes.add(each.parked(node.ports().queues())));
+        changes.addAll(delivery().stop());
+        Payload ticket = ticket(unstored).encode();
+        if (ticket.size() > Ticket.MAX_BYTES) {
+            fail("its ticket has " + ticket.size() + " bytes (expected: at most " + Ticket.MAX_BYTES + ")");
+            return;
+        }
+        Payload seal = Ticket.sealOf(ticket);
+        Duration patience = node.settings().restarts().moveTimeout();
+        handler.call(
+                () -> ownership.park(changes, seal, patience),
+                done -> parked(new FrontConnection.Handover(ticket, patience), seal),
+                this::notParked);
+    }
+
+    private Ticket ticket(List<SubscriptionState> unstored) {
+        return new Ticket(
+                Ticket.newNonce(),
+                ownership.slot().claim(),
+                handler.login(),
+                ownership.terms(),
+                node.events().soFar(ownership.slot()),
+                new Ticket.Input(decoder.aliases(), session.publishes.unreleased(), handler.hasPublished()),
+                unstored.stream()
+                        .filter(each -> each.delivery != null)
+                        .map(each -> each.filter)
+                        .toList(),
+                delivery().memory());
+    }
+
+    private void parked(FrontConnection.Handover handover, Payload seal) {
+        if (handler.endReason != null) {
+            ownership.endParked(seal, handler.endReason);
+            return;
+        }
+        node.meters().left.increment();
+        delivery().leave(handover.patience());
+        handler.leave();
+        front().handOver(handover, decoder.takeUnread());
+    }
+
+    private void notParked(Throwable fault) {
+        if (GatewayException.of(fault).category() == Category.REFUSED) {
+            endHere(EndRequest.TAKEN_OVER);
+        } else {
+            fail(GatewayException.plainText(fault));
+        }
+    }
+
+    private void giveUp(String cause) {
+        if (isRequired) {
+            fail(cause);
+        } else {
+            stay();
+        }
+    }
+
+    private void stay() {
+        if (step != Step.NONE) {
+            cancel();
+            delivery().stay();
+        }
+        node.meters().stayed.increment();
+        front().stays();
+    }
+
+    private void fail(String cause) {
+        node.meters().notMoved(handler.client().id().value(), cause);
+        endHere(EndRequest.STOP);
+    }
+
+    /** The packets that have waited come first: they may be acknowledgements, or a DISCONNECT. */
+    private void endHere(EndRequest request) {
+        cancel();
+        decoder.ignoreHolds();
+        PortCall.execute(channel.eventLoop(), () -> ownership.owner().end(request));
+    }
+
+    private void cancel() {
+        step = Step.NONE;
+        attempt++;
+        decoder.release(HoldReason.MOVING);
+    }
+
+    private Runnable inThisAttempt(Runnable task) {
+        int present = attempt;
+        return () -> {
+            if (attempt == present && !handler.hasEnded()) {
+                task.run();
+            }
+        };
+    }
+
+    private long now() {
+        return handler.executor().ticker().nanoTime();
+    }
+
+    private DeliveryMove delivery() {
+        return new DeliveryMove(session.delivery);
+    }
+
+    private FrontConnection front() {
+        return (FrontConnection) channel;
+    }
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
+import org.apache.rocketmq.mqtt.cs.codec.Dialect;
+import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
+import org.apache.rocketmq.mqtt.cs.codec.Property;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the next gateway of a connection needs beside the parked session. The metadata keeps the {@link #sealOf seal} of its
+ * bytes and accepts it once, so nobody can change a ticket or use it again. Gateways of two releases exchange tickets: a
+ * new component needs a new version.
+ *
+ * @param nonce random, because all else could be guessed
+ * @param routes filters that lose their routes when a clean session is no longer parked
+ */
+record Ticket(
+        Payload nonce,
+        Claim claim,
+        Login login,
+        Terms terms,
+        Events events,
+        Input input,
+        List<TopicFilter> routes,
+        DeliveryMemory delivery) {
+    /** Fronts keep no larger ones. */
+    static final int MAX_BYTES = 4 << 20;
+
+    private static final int NONCE_BYTES = 16;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** The numeric properties of a CONNECT that matter after the CONNACK. */
+    private static final List<Property> NUMBERS = List.of(
+            Property.SESSION_EXPIRY,
+            Property.RECEIVE_MAXIMUM,
+            Property.MAXIMUM_PACKET_SIZE,
+            Property.TOPIC_ALIAS_MAXIMUM,
+            Property.REQUEST_PROBLEM_INFORMATION);
+
+    private static final Codec<Login> LOGIN = Codec.record(
+            Login.class,
+            Codec.TEXT,
+            Codec.numbered(
+                    "dialect",
+                    List.of(Dialect.V3_1, Dialect.V3_1_1, Dialect.V3_1_BRIDGE, Dialect.V3_1_1_BRIDGE, Dialect.V5)),
+            Codec.SMALL,
+            Codec.TEXT.as(Instant::parse, Instant::toString).optional(),
+            Codec.TEXT.optional(),
+            Codec.map(Codec.numbered("property", NUMBERS), Codec.NUMBER));
+
+    private static final Codec<Ticket> VERSION_1 = Codec.record(
+            Ticket.class,
+            Codec.BLOCK.as(Payload::of, Payload::bytes),
+            Codec.record(Claim.class, Codec.TEXT.as(ClientId::new, ClientId::value), Codec.NUMBER),
+            LOGIN,
+            Codec.record(Terms.class, Codec.FLAG, Codec.I64, Codec.FLAG, Codec.FLAG),
+            Codec.record(Events.class, Codec.NUMBER, Codec.NUMBER, Codec.NUMBER),
+            Codec.record(
+                    Input.class,
+                    Codec.map(Codec.U16, Codec.TEXT.as(TopicName::new, TopicName::value)),
+                    Codec.U16.list(),
+                    Codec.FLAG),
+            PeerCodecs.FILTER.list(),
+            DeliveryMemory.CODEC);
+
+    private static final Codec<Ticket> CODEC = Codec.versions("ticket", List.of(VERSION_1));
+
+    /** There is no second login: tokens expire, and SCRAM cannot be repeated. See {@link ConnectedClient}. */
+    record Login(
+            String user,
+            Dialect dialect,
+            int keepAliveSeconds,
+            @Nullable Instant until,
+            @Nullable String method,
+            Map<Property, Long> numbers) {
+        static Login of(ConnectedClient client, @Nullable Instant until) {
+            PacketProperties requested = client.requested();
+            return new Login(
+                    client.person().user(),
+                    client.dialect(),
+                    client.keepAliveSeconds(),
+                    until,
+                    requested.text(Property.AUTHENTICATION_METHOD),
+                    NUMBERS.stream()
+                            .filter(requested::has)
+                            .collect(Collectors.toMap(each -> each, each -> requested.number(each, 0))));
+        }
+
+        PacketProperties requested() {
+            if (method == null && numbers.isEmpty()) {
+                return PacketProperties.NONE;
+            }
+            PacketProperties requested = new PacketProperties().with(Property.AUTHENTICATION_METHOD, method);
+            numbers.forEach((property, value) -> requested.with(property, value.longValue()));
+            return requested;
+        }
+    }
+
+    /** See {@link SessionOwnership}. The will itself stays in the metadata. */
+    record Terms(boolean cleanStart, long expirySeconds, boolean isStored, boolean hasWill) {}
+
+    /** Events do not show a move: they keep the epoch of the CONNECT, and their sequence grows. */
+    record Events(long epoch, long connectedAtMillis, long sequence) {}
+
+    /**
+     * @param unreleased packet ids of messages of QoS 2 that await their PUBREL
+     * @param hasPublished see {@link PacketOrder}
+     */
+    record Input(Map<Integer, TopicName> aliases, List<Integer> unreleased, boolean hasPublished) {}
+
+    static Payload newNonce() {
+        byte[] bytes = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(bytes);
+        return Payload.of(bytes);
+    }
+
+    Payload encode() {
+        return Payload.of(CODEC.encode(this));
+    }
+
+    /** @throws IllegalArgumentException if the ticket is invalid, or has a later version */
+    static Ticket decode(Payload bytes) {
+        return CODEC.decode(bytes.bytes());
+    }
+
+    static Payload sealOf(Payload bytes) {
+        return Payload.of(Sha256.digest().digest(bytes.bytes()));
+    }
+}
