@@ -5,6 +5,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.ClassTemplate;
 import org.junit.jupiter.api.extension.AfterClassTemplateInvocationCallback;
@@ -19,9 +20,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @ClassTemplate
 @ExtendWith(AlsoWithMoves.Mode.class)
 public @interface AlsoWithMoves {
-    /** Belongs to the thread of the test. */
+    /** Test classes run one after another. */
     final class Mode implements ClassTemplateInvocationContextProvider, AfterClassTemplateInvocationCallback {
-        private static final ThreadLocal<Boolean> ON = ThreadLocal.withInitial(() -> Boolean.getBoolean("moves"));
+        private static final AtomicBoolean ON = new AtomicBoolean(Boolean.getBoolean("moves"));
 
         public static boolean isOn() {
             return ON.get();
@@ -46,7 +47,7 @@ public @interface AlsoWithMoves {
 
         @Override
         public void afterClassTemplateInvocation(ExtensionContext context) {
-            ON.remove();
+            ON.set(false);
         }
 
         private record Run(boolean moves) implements ClassTemplateInvocationContext {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.jspecify.annotations.Nullable;
 
 /** A client on an embedded channel. Decodes received packets with Netty's MQTT decoder and describes them as text. */
@@ -196,6 +197,11 @@ public final class TestClient {
     public void arriveAt(TestGateway next, FrontConnection.Handover handover) {
         present(next, handover);
         next.run();
+    }
+
+    boolean isDeparting() {
+        return channel.pipeline().get("decoder") instanceof InboundFlow input
+                && input.isHeldFor(InboundFlow.HoldReason.MOVING);
     }
 
     boolean returnIfParked() {

@@ -44,6 +44,7 @@ public final class TestGateway implements AutoCloseable {
     public static final OverloadSettings NO_OVERLOAD =
             new OverloadSettings(0, 0, Duration.ZERO, Duration.ZERO, Duration.ofSeconds(2));
 
+    private static final Duration LONGEST_EASY_MOVE = Duration.ofMillis(501);
     private static final Duration LAST_ROUND = Duration.ofMillis(50);
 
     public final FakePorts fakes;
@@ -160,7 +161,21 @@ public final class TestGateway implements AutoCloseable {
     public void run() {
         do {
             runTasks();
-        } while (AlsoWithMoves.Mode.isOn() && clients.stream().anyMatch(TestClient::returnIfParked));
+        } while (AlsoWithMoves.Mode.isOn()
+                && (clients.stream().anyMatch(TestClient::returnIfParked) || endsBlockedMoves()));
+    }
+
+    /** A session cannot move while the test holds its request at a port. It stays after a moment. */
+    private boolean endsBlockedMoves() {
+        List<TestClient> blocked =
+                clients.stream().filter(TestClient::isDeparting).toList();
+        if (blocked.isEmpty()) {
+            return false;
+        }
+        int before = blocked.stream().mapToInt(TestClient::stays).sum();
+        clock.advanceTimeBy(LONGEST_EASY_MOVE.toNanos(), TimeUnit.NANOSECONDS);
+        clock.runScheduledPendingTasks();
+        return blocked.stream().mapToInt(TestClient::stays).sum() > before;
     }
 
     private void runTasks() {

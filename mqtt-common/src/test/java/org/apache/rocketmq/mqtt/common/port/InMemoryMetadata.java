@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.port;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -239,7 +240,10 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
 
     private boolean isParked(Claim claim, Payload seal) {
         InMemorySession entry = sessions.get(claim.client());
-        return entry != null && entry.claim.equals(claim) && seal.equals(entry.seal);
+        return entry != null
+                && entry.claim.equals(claim)
+                && entry.seal != null
+                && Arrays.equals(seal.bytes(), entry.seal.bytes());
     }
 
     public synchronized boolean isParked(ClientId client) {
