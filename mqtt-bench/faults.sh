@@ -8,6 +8,7 @@ usage() {
 usage: mqtt-bench/faults.sh [--keep] [--seed N] [--minutes N] [--gateways N] [--faults LIST] [--gap SECONDS] [...]
        mqtt-bench/faults.sh [--keep] stress [--deaf N] [--flood N] [--seconds N] [...]
        mqtt-bench/faults.sh [--keep] cross [--rounds N] [--rate N] [--pairs N] [...]
+       mqtt-bench/faults.sh [--keep] front [--parts LIST] [--n N] [--rate N] [...]
 
 Starts gateways, three metadata members, brokers and a name server in a temporary folder. Each process has its own address of
 127.0.0.0/8, which needs Linux. Proxies between the processes cut and slow their links. The faults depend only on the seed.
@@ -15,11 +16,13 @@ RocketMQ opens its ports for replication on all addresses of the host; docs/benc
 
   --keep    keep the folder with data, logs and history.jsonl. It is always kept after a failure
   --faults  all, none, or some of kill,pause,cut,slow (the default), stop,failover,read-only,full-disk,starve,empty-disk
+  --front   MQTT clients connect through a front, and must not notice planned restarts and drains
   --rocketmq FOLDER       lib/ of a release of RocketMQ 5; failover needs it
   --upgrade-from FOLDER   begin on this earlier distribution, and upgrade one process after another
   stress    subscribers that never read and a flood of messages, without faults
   cross     compare latencies between and within gateways, without faults
-  others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help")
+  front     heap and latency of a front; restarts and scaling of gateways under 10,000 connections
+  others    see "mqtt-bench/bench.sh faults --help" (or "stress --help", "cross --help", "front --help")
 
 environment: JAVA_HOME, JAVA_OPTS of the load program
 needs: a JDK (17 or later) and Maven 3.8.7 or later; for full-disk, user namespaces, unshare and nsenter
@@ -33,7 +36,7 @@ while :; do
     case ${1:-} in
         --help | -h) usage; exit 0 ;;
         --keep) KEEP=yes; shift ;;
-        stress | cross) SCENARIO=$1; shift ;;
+        stress | cross | front) SCENARIO=$1; shift ;;
         *) break ;;
     esac
 done

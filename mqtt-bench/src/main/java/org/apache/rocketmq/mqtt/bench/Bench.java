@@ -29,6 +29,7 @@ import org.apache.rocketmq.mqtt.bench.load.SteadyTest;
 import org.apache.rocketmq.mqtt.bench.load.StoredTest;
 import org.apache.rocketmq.mqtt.bench.load.WillsTest;
 import org.apache.rocketmq.mqtt.bench.servers.DifferencesTest;
+import org.apache.rocketmq.mqtt.bench.servers.FrontTest;
 import org.apache.rocketmq.mqtt.bench.servers.ServersTest;
 
 /** Runs one scenario. Exit code 0: no fault; 1: a fault, which the report names; 2: the command line is wrong. */
@@ -67,6 +68,7 @@ public final class Bench {
         scenarios.put("faults", new FaultTest());
         scenarios.put("stress", new StressTest());
         scenarios.put("cross", new CrossGatewayTest());
+        scenarios.put("front", new FrontTest());
         scenarios.put("differences", new DifferencesTest());
         scenarios.put("servers", new ServersTest(Map.copyOf(scenarios)));
         return scenarios;

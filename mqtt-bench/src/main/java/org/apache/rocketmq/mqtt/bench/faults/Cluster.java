@@ -56,7 +56,7 @@ public final class Cluster implements AutoCloseable {
         int block = 20 + (int) (ProcessHandle.current().pid() % 200);
         List<Integer> ports = FreePorts.find(Port.values().length + setup.brokers() + 2);
         Layout layout =
-                new Layout(block, setup.gateways(), setup.brokers(), setup.replication(), setup.proxied(), ports);
+                new Layout(block, setup.gateways(), setup.brokers(), setup.replication(), setup.wiring(), ports);
         try {
             new ServerSocket(0, 1, InetAddress.getByName(layout.address(Layout.NAMES))).close();
         } catch (IOException e) {
@@ -91,8 +91,8 @@ public final class Cluster implements AutoCloseable {
             }
             processes.put(node, new ClusterProcess(home, builder, () -> isReady(node, home)));
         }
-        List<List<Role>> steps =
-                List.of(List.of(Role.NAMES), List.of(Role.BROKER, Role.SLAVE, Role.META), List.of(Role.GATEWAY));
+        List<List<Role>> steps = List.of(
+                List.of(Role.NAMES), List.of(Role.BROKER, Role.SLAVE, Role.META), List.of(Role.GATEWAY, Role.FRONT));
         for (List<Role> together : steps) {
             List<ClusterProcess> starting = new ArrayList<>();
             together.forEach(role -> layout.nodes(role).forEach(node -> starting.add(process(node))));
@@ -103,6 +103,19 @@ public final class Cluster implements AutoCloseable {
                 process.awaitReady();
             }
         }
+        if (layout.hasFront()) {
+            awaitLinks();
+        }
+    }
+
+    /** Returns when the front can use all gateways. */
+    void awaitLinks() throws IOException {
+        Wait.until(
+                "the front has all gateways", () -> metric(Layout.FRONT, "mqtt_front_gateways") == layout.gateways());
+    }
+
+    long metric(Node node, String name) throws IOException {
+        return MetricsPage.read(page(node, "/metrics")).count(name);
     }
 
     private void addProxy(Link link, InetSocketAddress entrance, InetSocketAddress exit) throws IOException {
@@ -111,7 +124,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private boolean isReady(Node node, Path home) {
-        if (node.role() == Role.GATEWAY || node.role() == Role.META) {
+        if (node.role() == Role.GATEWAY || node.role() == Role.META || node.role() == Role.FRONT) {
             return Files.exists(home.resolve("ready"));
         }
         try {
@@ -148,15 +161,15 @@ public final class Cluster implements AutoCloseable {
         return layout;
     }
 
-    /** The gateways, through their links if there are any. */
+    /** For MQTT clients: the front, or else the gateways, through their links if there are any. */
     public List<InetSocketAddress> gateways() {
-        return layout.nodes(Role.GATEWAY).stream()
-                .map(gateway -> layout.way(new Link(Layout.CLIENTS, gateway)))
-                .toList();
+        return layout.hasFront()
+                ? List.of(new InetSocketAddress(layout.address(Layout.FRONT), layout.port(Port.MQTT)))
+                : layout.waysToGateways();
     }
 
     List<InetSocketAddress> amqpListeners() {
-        return gateways().stream().map(layout::amqp).toList();
+        return layout.waysToGateways().stream().map(layout::amqp).toList();
     }
 
     MqttServers servers(Options options, int timeoutMillis) {

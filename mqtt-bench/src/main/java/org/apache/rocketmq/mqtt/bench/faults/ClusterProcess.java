@@ -80,6 +80,10 @@ final class ClusterProcess {
     /** Sends SIGTERM, and returns when the process has ended. */
     void stop() throws IOException {
         signal("TERM");
+        awaitStopped();
+    }
+
+    void awaitStopped() throws IOException {
         if (!Pacer.await(STOP_SECONDS, () -> !isAlive())) {
             throw new IOException(home.getFileName() + " did not stop within " + STOP_SECONDS + " s");
         }

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.bench.faults.Layout.Node;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Port;
 import org.apache.rocketmq.mqtt.bench.faults.Layout.Role;
 import org.apache.rocketmq.mqtt.bench.faults.Programs.Stage;
+import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
 
 /**
  * How each process is started: from the built distribution, with public configuration only.
@@ -36,9 +37,11 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
             "-XX:Tier4CompileThreshold=2000000",
             "-XX:Tier4BackEdgeThreshold=500000");
 
-    /** Replays and receipts need rules that allow them. */
-    private static final String RULES =
-            "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS + "\nallow both\n";
+    /** Replays, receipts and offline events need rules that allow them. */
+    private static final String RULES = "allow replay\nallow subscribe topic=" + ReceiptLoad.RECEIPTS
+            + "\nallow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
+
+    private static final String FRONT_SECRET = "front-of-this-run-only";
 
     Path home(Node node) {
         return work.resolve(node.toString());
@@ -58,6 +61,7 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
         List<String> command = switch (node.role()) {
             case GATEWAY -> gateway(node, stage, "-Xmx256m", "org.apache.rocketmq.mqtt.launcher.Gateway");
             case META -> gateway(node, stage, "-Xmx192m", "org.apache.rocketmq.mqtt.launcher.MetaMain");
+            case FRONT -> gateway(node, stage, "-Xmx128m", "org.apache.rocketmq.mqtt.launcher.FrontMain");
             case BROKER, SLAVE -> rocketmq(node, "-Xmx512m", "org.apache.rocketmq.broker.BrokerStartup");
             case NAMES -> rocketmq(node, "-Xmx128m", "org.apache.rocketmq.namesrv.NamesrvStartup");
         };
@@ -186,6 +190,18 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                 .collect(Collectors.joining(","));
         switch (node.role()) {
             case BROKER, SLAVE, NAMES -> values.put("ROCKETMQ_HOME", home(node).toString());
+            case FRONT -> {
+                String gateways = layout.waysToGateways().stream()
+                        .map(way -> way.getHostString() + ":" + way.getPort())
+                        .collect(Collectors.joining(","));
+                values.put("MQTT_FRONT_GATEWAYS", gateways);
+                values.put("MQTT_FRONT_SECRET", FRONT_SECRET);
+                values.put("MQTT_BIND_ADDRESS", layout.address(node));
+                values.put("MQTT_MQTT_PORT", Integer.toString(layout.port(Port.MQTT)));
+                values.put("MQTT_EXPORTER_ADDRESS", layout.address(node));
+                values.put("MQTT_FRONT_EXPORTER_PORT", Integer.toString(layout.port(Port.PAGES)));
+                values.put("MQTT_ADMIN_OPEN", "true");
+            }
             case META -> {
                 values.put("MQTT_SELF_ADDRESS", layout.name(node, Port.SERVICE));
                 values.put("MQTT_MEMBERS_ADDRESS", members);
@@ -209,6 +225,10 @@ record Commands(Layout layout, Programs programs, Path work, boolean deliverFrom
                 values.put("MQTT_META_TIMEOUT_MS", "60000");
                 values.put("MQTT_NAME_SERVER_TIMEOUT_MS", "60000");
                 values.put("MQTT_CLUSTER_SECRET", "of-this-run-only");
+                if (layout.hasFront()) {
+                    values.put("MQTT_FRONT_LINK_PORT", Integer.toString(layout.port(Port.SERVICE)));
+                    values.put("MQTT_FRONT_SECRET", FRONT_SECRET);
+                }
                 if (layout.gateways() > 1) {
                     values.put("MQTT_CS_RPC_PORT", Integer.toString(layout.port(Port.PEERS)));
                     values.put("MQTT_PEER_BIND_ADDRESS", layout.address(node));

@@ -45,6 +45,9 @@ record Effects(Cluster cluster) {
      * @return none if the fault needs a leading member or an elected master, and there is none
      */
     Optional<Effect> prepare(Fault fault) throws IOException {
+        if (fault.kind().isPlanned()) {
+            return Optional.of(ofPlanned(fault));
+        }
         Targets targets = new Targets(cluster);
         if (fault.kind().hitsLinks()) {
             return targets.links(fault.target()).map(links -> ofLinks(fault, links));
@@ -64,6 +67,29 @@ record Effects(Cluster cluster) {
             cluster.process(node.get()).awaitAge(FIRST_DISK_CHECK);
         }
         return node.map(one -> ofProcess(fault, one));
+    }
+
+    private Effect ofPlanned(Fault fault) {
+        Maintenance maintenance = new Maintenance(cluster);
+        String name = fault.target();
+        List<Node> all = cluster.layout().nodes(Role.GATEWAY);
+        if (name.equals(Targets.IN_TURN)) {
+            return new Effect(name, () -> {}, () -> maintenance.restartInTurn(all), () -> {});
+        }
+        if (fault.kind() == Fault.Kind.DRAIN) {
+            Node gateway = Node.named(name);
+            return new Effect(
+                    name,
+                    () -> {},
+                    then(() -> maintenance.drain(gateway), sleep(fault)),
+                    () -> maintenance.resume(gateway));
+        }
+        List<Node> gateways = name.equals(Targets.TOGETHER) ? all : List.of(Node.named(name));
+        return new Effect(
+                name,
+                () -> {},
+                then(() -> maintenance.stop(gateways), sleep(fault)),
+                () -> maintenance.start(gateways));
     }
 
     private Effect ofLinks(Fault fault, List<Link> links) {
@@ -101,7 +127,8 @@ record Effects(Cluster cluster) {
                 new Effect(name, then(process::kill, () -> deleteData(process)), sleep, () -> startUntilReady(node));
             case UPGRADE ->
                 new Effect(name, then(process::stop, () -> upgrade(node)), sleep, () -> startUntilReady(node));
-            case CUT, SILENCE, SLOW -> throw new IllegalArgumentException(fault + " (expected: a fault of a process)");
+            case CUT, SILENCE, SLOW, RESTART, DRAIN ->
+                throw new IllegalArgumentException(fault + " (expected: a fault of a process)");
         };
     }
 

@@ -39,7 +39,11 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         /** {@code kill -9} of a member, which returns without its data. */
         EMPTY_DISK(0, 15_000),
         /** One restart of a rolling upgrade. */
-        UPGRADE;
+        UPGRADE,
+        /** SIGTERM and a new start of gateways behind a front. */
+        RESTART,
+        /** A gateway behind a front is drained, and then accepts clients again. */
+        DRAIN;
 
         /** Added to the time that it lasts, because brokers and gateways need some seconds to notice it. */
         final int extraMillis;
@@ -60,8 +64,17 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         boolean isLoss() {
             return switch (this) {
                 case KILL, PAUSE, CUT, SILENCE, FAILOVER, EMPTY_DISK -> true;
-                case SLOW, STOP, READ_ONLY, FULL_DISK, STARVE, UPGRADE -> false;
+                case SLOW, STOP, READ_ONLY, FULL_DISK, STARVE, UPGRADE, RESTART, DRAIN -> false;
             };
+        }
+
+        /** Whether MQTT clients must notice nothing but a pause. */
+        boolean isPlanned() {
+            return this == RESTART || this == DRAIN;
+        }
+
+        private boolean isAlone() {
+            return this == UPGRADE || isPlanned();
         }
 
         boolean hitsLinks() {
@@ -72,6 +85,10 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         String word() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
+    }
+
+    Fault numbered(int newNumber) {
+        return new Fault(newNumber, atMillis, lastsMillis, kind, target, delayMillis, bytesPerSecond);
     }
 
     int endMillis() {
@@ -88,12 +105,11 @@ record Fault(int number, int atMillis, int lastsMillis, Kind kind, String target
         return target.substring(target.indexOf('>') + 1).replaceAll("-.*", "");
     }
 
-    /** It waits while two others, or one of its family, last. The restarts of an upgrade overlap with nothing. */
+    /** It waits while two others, or one of its family, last. Upgrades and planned faults overlap with nothing. */
     boolean waitsFor(List<Fault> lasting) {
         return lasting.size() >= 2
                 || lasting.stream()
-                        .anyMatch(other ->
-                                other.family().equals(family()) || other.kind == Kind.UPGRADE || kind == Kind.UPGRADE);
+                        .anyMatch(other -> other.family().equals(family()) || other.kind.isAlone() || kind.isAlone());
     }
 
     /** Whether a topic may change its broker because of it. */

@@ -26,11 +26,13 @@ final class FaultInjector {
 
     private final Cluster cluster;
     private final FaultRun run;
+    private final PlannedFaults planned;
     private final Map<InjectedFault, Recovery> recoveries = new LinkedHashMap<>();
 
     FaultInjector(Cluster cluster, FaultRun run) {
         this.cluster = cluster;
         this.run = run;
+        this.planned = new PlannedFaults(cluster, run.scene);
     }
 
     /**
@@ -40,8 +42,10 @@ final class FaultInjector {
      */
     void run(List<Fault> schedule, Duration duration) throws IOException {
         long begin = System.nanoTime();
+        long postponed = 0;
         for (Fault fault : schedule) {
-            Pacer.parkUntil(begin + TimeUnit.MILLISECONDS.toNanos(fault.atMillis()));
+            long due = begin + TimeUnit.MILLISECONDS.toNanos(fault.atMillis());
+            Pacer.parkUntil(due + postponed);
             while (fault.waitsFor(lasting())) {
                 Pacer.sleep(0.02);
             }
@@ -49,8 +53,21 @@ final class FaultInjector {
                 System.err.printf("the time is over before fault %d of %d%n", fault.number(), schedule.size());
                 break;
             }
-            inject(fault);
+            if (fault.kind().isPlanned()) {
+                Pacer.parkUntil(run.scene.calmNanos(System.nanoTime()));
+                planned.judge(fault, () -> {
+                    inject(fault);
+                    awaitHealed();
+                });
+                postponed = System.nanoTime() - due;
+            } else {
+                inject(fault);
+            }
         }
+        awaitHealed();
+    }
+
+    private void awaitHealed() {
         while (!lasting().isEmpty()) {
             Pacer.sleep(0.02);
         }
@@ -71,7 +88,7 @@ final class FaultInjector {
             return;
         }
         Effect effect = prepared.get();
-        InjectedFault now = new InjectedFault(fault, effect.target(), System.nanoTime());
+        InjectedFault now = new InjectedFault(fault, effect.target(), System.nanoTime(), run.scene.hasFront);
         recoveries.put(now, run.recoveries.begin(now.begun));
         run.scene.faults.add(now);
         run.scene.log.event("fault", "number", fault.number(), "what", fault.toString(), "target", now.target);
@@ -106,6 +123,9 @@ final class FaultInjector {
 
     /** Adds a row for each fault, and one for each type of fault. */
     void describe(Report report) {
+        if (run.scene.hasFront) {
+            planned.describe(report);
+        }
         Map<String, List<Recovery>> types = new TreeMap<>();
         recoveries.forEach((one, recovery) -> {
             Map<String, Object> row = Report.map("fault", one.fault.number(), "what", one.fault.toString());

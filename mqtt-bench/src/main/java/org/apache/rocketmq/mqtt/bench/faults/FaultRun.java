@@ -89,7 +89,9 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
     FaultRun(Options options, MqttServers gateways, EventLog log, int seed) {
         this.scene = new Scene(options, gateways, log, seed);
         this.takeovers = new TakeoverChecker(
-                (from, to) -> scene.hadFault(from - Scene.LEASE.toNanos(), to), TAKEOVER, Scene.LEASE.plus(MARGIN));
+                (from, to) -> scene.hadUnplannedFault(from - Scene.LEASE.toNanos(), to),
+                TAKEOVER,
+                Scene.LEASE.plus(MARGIN));
         this.redeliveries = new RedeliveryChecker(scene.faults);
         this.versions = new Versions(seed);
         int persistent = options.number("subscribers");
@@ -285,6 +287,8 @@ final class FaultRun implements LoadClients.Factory, ClientObserver, AutoCloseab
 
     @Override
     public void answered(String client, long askedNanos) {
-        redeliveries.answered(client, askedNanos);
+        if (scene.isAnswerOfGateway(askedNanos, System.nanoTime())) {
+            redeliveries.answered(client, askedNanos);
+        }
     }
 }

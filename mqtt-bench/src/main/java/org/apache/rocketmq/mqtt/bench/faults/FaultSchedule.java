@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.bench.faults;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -21,6 +22,13 @@ record FaultSchedule(int gateways, int brokers, Replication replication) {
     private static final int LEAST_BYTES = 50_000;
     private static final int MOST_BYTES = 1_000_000;
     private static final int TRIES = 50;
+    private static final int LONGEST_PLANNED_MILLIS = 4_000;
+
+    /** About five other faults fit between two series of planned ones. */
+    private static final int GAPS_PER_SERIES = 7;
+
+    /** The values of {@code --planned}. */
+    static final List<String> PLANNED = List.of("one", "in-turn", "together", "drain");
 
     /**
      * The same arguments give the same faults. An upgrade comes first and is always complete, so that the other faults
@@ -48,6 +56,39 @@ record FaultSchedule(int gateways, int brokers, Replication replication) {
             at += gapMillis + random.nextInt(gapMillis + 1);
         }
         return faults;
+    }
+
+    /**
+     * Adds planned faults in series, since each series must wait for a calm cluster. They take no time of the schedule, which
+     * so has more faults than a run reaches.
+     *
+     * @param planned some of {@link #PLANNED}; each series has them all
+     */
+    List<Fault> withPlanned(List<Fault> others, long seed, int millis, int gapMillis, List<String> planned) {
+        Random random = new Random(seed);
+        List<Fault> all = new ArrayList<>(others);
+        int period = others.isEmpty() ? LONGEST_PLANNED_MILLIS * planned.size() : GAPS_PER_SERIES * gapMillis;
+        for (int at = 0; at < millis; at += period) {
+            List<String> series = new ArrayList<>(planned);
+            Collections.shuffle(series, random);
+            for (String name : series) {
+                all.add(planned(random, name, others.isEmpty() ? 0 : at));
+            }
+        }
+        all.sort(Comparator.comparingInt(Fault::atMillis));
+        return IntStream.range(0, all.size())
+                .mapToObj(i -> all.get(i).numbered(i + 1))
+                .toList();
+    }
+
+    private Fault planned(Random random, String name, int at) {
+        Kind kind = name.equals("drain") ? Kind.DRAIN : Kind.RESTART;
+        String target = switch (name) {
+            case "in-turn" -> Targets.IN_TURN;
+            case "together" -> Targets.TOGETHER;
+            default -> targets(kind).get(random.nextInt(gateways));
+        };
+        return new Fault(0, at, random.nextInt(LONGEST_PLANNED_MILLIS), kind, target, 0, 0);
     }
 
     private @Nullable Fault fault(Random random, List<Fault> before, int at, List<Kind> kinds) {
@@ -85,6 +126,7 @@ record FaultSchedule(int gateways, int brokers, Replication replication) {
             case READ_ONLY, FULL_DISK, STARVE -> numbered("broker", brokers);
             case EMPTY_DISK -> List.of(Targets.LEADER, Targets.FOLLOWER);
             case UPGRADE -> upgrade();
+            case RESTART, DRAIN -> numbered("gateway", gateways);
         };
     }
 

@@ -26,17 +26,14 @@ public final class FaultTest implements Scenario {
     private static final int CLIENT_TIMEOUT_MILLIS = 3_000;
     private static final long SPARE_DISK_BYTES = 128 << 20;
     private static final int STORED_MESSAGE_BYTES = 2_000;
-    private static final Pattern COUNTERS =
-            Pattern.compile("^mqtt_(discard|sweep|peer_events|peer_failed|store_shared_bursts|pull_confirmed)");
+    private static final Pattern COUNTERS = Pattern.compile(
+            "^mqtt_(discard|sweep|peer_events|peer_failed|store_shared_bursts|pull_confirmed|moves|front|link)");
 
     @Override
     public void run(Options options, Report report) throws Exception {
         int seed = options.seed();
-        Set<Kind> kinds = kinds(options);
-        Setup setup = setup(options, kinds);
-        int millis = options.number("minutes") * 60_000;
-        List<Fault> schedule = new FaultSchedule(setup.gateways(), setup.brokers(), setup.replication())
-                .make(seed, millis, options.number("gap") * 1_000, kinds);
+        Setup setup = setup(options, kinds(options));
+        List<Fault> schedule = schedule(options, setup, seed);
         schedule.forEach(fault ->
                 System.err.printf("plan: %d s: %s for %d ms%n", fault.atMillis() / 1_000, fault, fault.lastsMillis()));
         report.put("run", "seed", seed);
@@ -62,6 +59,21 @@ public final class FaultTest implements Scenario {
         }
     }
 
+    static List<Fault> schedule(Options options, Setup setup, int seed) throws Options.UsageException {
+        int millis = options.number("minutes") * 60_000;
+        int gap = options.number("gap") * 1_000;
+        FaultSchedule schedule = new FaultSchedule(setup.gateways(), setup.brokers(), setup.replication());
+        List<Fault> faults = schedule.make(seed, millis, gap, kinds(options));
+        List<String> planned = options.choices("planned", FaultSchedule.PLANNED);
+        if (options.on("front")) {
+            return schedule.withPlanned(faults, seed, millis, gap, planned.isEmpty() ? FaultSchedule.PLANNED : planned);
+        }
+        if (!planned.isEmpty()) {
+            throw new Options.UsageException("--planned: needs --front");
+        }
+        return faults;
+    }
+
     static Set<Kind> kinds(Options options) throws Options.UsageException {
         Set<Kind> kinds = EnumSet.noneOf(Kind.class);
         for (String name : options.get("faults").split(",", -1)) {
@@ -76,7 +88,7 @@ public final class FaultTest implements Scenario {
                 case "full-disk" -> kinds.add(Kind.FULL_DISK);
                 case "starve" -> kinds.add(Kind.STARVE);
                 case "empty-disk" -> kinds.add(Kind.EMPTY_DISK);
-                case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE)));
+                case "all" -> kinds.addAll(EnumSet.complementOf(EnumSet.of(Kind.UPGRADE, Kind.RESTART, Kind.DRAIN)));
                 case "none" -> {}
                 default ->
                     throw new Options.UsageException("--faults: " + name + " (expected: all, none, or some of "
@@ -90,12 +102,16 @@ public final class FaultTest implements Scenario {
     }
 
     static Setup setup(Options options, Set<Kind> kinds) throws Options.UsageException {
+        if (options.on("front") && kinds.contains(Kind.UPGRADE)) {
+            throw new Options.UsageException(
+                    "--front: not with --upgrade-from, because earlier releases accept no front");
+        }
         Replication fixed = options.on("slaves") ? Replication.SLAVE : Replication.NONE;
         return new Setup(
                 options.number("gateways"),
                 options.number("brokers"),
                 kinds.contains(Kind.FAILOVER) ? Replication.CONTROLLER : fixed,
-                true,
+                options.on("front") ? Wiring.FRONT : Wiring.PROXIED,
                 kinds.contains(Kind.FULL_DISK) ? diskBytes(options) : 0,
                 options.givenFolder("upgrade-from"));
     }
@@ -104,6 +120,7 @@ public final class FaultTest implements Scenario {
     private static long diskBytes(Options options) {
         long perSecond = options.number("rate") * 2L + options.number("group-rate"); // with bursts
         perSecond += options.number("feature-rate") * Features.STORED_FOR_EACH;
+        perSecond += options.on("front") ? PlannedFaults.MESSAGES_PER_SECOND : 0;
         long seconds = options.number("minutes") * 60L + options.number("warmup") * 2L;
         return SPARE_DISK_BYTES + perSecond * seconds * STORED_MESSAGE_BYTES;
     }
@@ -169,6 +186,9 @@ public final class FaultTest implements Scenario {
         describeUpgrade(run, report);
         List<Layout.Node> dead = cluster.dead();
         dead.forEach(node -> report.fault(node + " ended by itself"));
+        if (run.scene.hasFront && !dead.contains(Layout.FRONT)) {
+            describeCounters("front", cluster.page(Layout.FRONT, "/metrics"), report);
+        }
         for (Layout.Node gateway : cluster.layout().nodes(Layout.Role.GATEWAY)) {
             if (!dead.contains(gateway)) {
                 describeCounters(gateway.toString(), cluster.page(gateway, "/metrics"), report);

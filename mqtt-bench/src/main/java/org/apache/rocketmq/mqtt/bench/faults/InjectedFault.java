@@ -15,7 +15,15 @@ final class InjectedFault {
     /** 0 while the fault lasts. */
     volatile long healed;
 
+    /** Clients of a front do not know their gateway, so each gateway may be theirs. */
+    private final boolean behindFront;
+
     InjectedFault(Fault fault, String target, long begun) {
+        this(fault, target, begun, false);
+    }
+
+    InjectedFault(Fault fault, String target, long begun, boolean behindFront) {
+        this.behindFront = behindFront;
         this.fault = fault;
         this.target = target;
         this.begun = begun;
@@ -33,7 +41,9 @@ final class InjectedFault {
 
     /** Whether it hit this gateway or one of its links. */
     boolean involves(int gateway) {
-        return Pattern.compile("gateway-" + gateway + "\\b").matcher(target).find();
+        return behindFront
+                ? target.contains("gateway")
+                : Pattern.compile("gateway-" + gateway + "\\b").matcher(target).find();
     }
 
     /** Whether this gateway crashed, or the others had to take it for dead. */
@@ -57,10 +67,10 @@ final class InjectedFault {
     }
 
     boolean killed(int gateway) {
-        return fault.kind() == Fault.Kind.KILL && target.equals("gateway-" + gateway);
+        return fault.kind() == Fault.Kind.KILL && involves(gateway);
     }
 
     boolean hitClientsOf(int gateway) {
-        return target.equals("clients>gateway-" + gateway);
+        return !behindFront && target.equals("clients>gateway-" + gateway);
     }
 }

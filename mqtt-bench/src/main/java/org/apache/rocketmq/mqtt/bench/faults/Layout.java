@@ -14,17 +14,17 @@ import java.util.stream.Stream;
  * names of the others lead to its links.
  *
  * @param block second byte of every address
- * @param proxied whether there are links; if not, names lead to the processes themselves
  * @param ports one for each {@link Port}, one for the replication of each broker and of the slave, and one for the
  *     controller
  */
-record Layout(int block, int gateways, int brokers, Replication replication, boolean proxied, List<Integer> ports) {
+record Layout(int block, int gateways, int brokers, Replication replication, Wiring wiring, List<Integer> ports) {
     static final int MEMBERS = 3;
 
     /** Where the links of the load program begin. */
     static final String CLIENTS = "clients";
 
     static final Node NAMES = new Node(Role.NAMES, 1);
+    static final Node FRONT = new Node(Role.FRONT, 1);
 
     /** The broker that may have a slave. In controller mode, the names of the two do not tell which is the master. */
     static final Node REPLICATED = new Node(Role.BROKER, 1);
@@ -38,7 +38,8 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
         BROKER(30),
         SLAVE(40),
         META(20),
-        GATEWAY(10);
+        GATEWAY(10),
+        FRONT(60);
 
         private final int base;
 
@@ -53,7 +54,7 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
         PEERS,
         /** Status and metrics. */
         PAGES,
-        /** Requests to a metadata member, a broker or the name server. */
+        /** Requests to a metadata member, a broker or the name server; links of the front to a gateway. */
         SERVICE,
         AMQP
     }
@@ -94,6 +95,14 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
     /** @param from name of a process, or {@link #CLIENTS} */
     record Link(String from, Node to) {}
 
+    boolean proxied() {
+        return wiring != Wiring.DIRECT;
+    }
+
+    boolean hasFront() {
+        return wiring == Wiring.FRONT;
+    }
+
     List<Node> nodes() {
         return Stream.of(Role.values()).flatMap(role -> nodes(role).stream()).toList();
     }
@@ -105,6 +114,7 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
             case BROKER -> brokers;
             case SLAVE -> replication == Replication.NONE ? 0 : 1;
             case NAMES -> 1;
+            case FRONT -> hasFront() ? 1 : 0;
         };
         return IntStream.rangeClosed(1, count).mapToObj(i -> new Node(role, i)).toList();
     }
@@ -117,11 +127,12 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
     /** Clients and gateways reach all others through links, and members reach members. Brokers have none. */
     List<Link> links() {
         List<Link> links = new ArrayList<>();
-        if (proxied) {
+        if (proxied()) {
             nodes(Role.GATEWAY).forEach(gateway -> links.add(new Link(CLIENTS, gateway)));
             nodes(Role.GATEWAY).forEach(from -> nodes().forEach(to -> links.add(new Link(from.toString(), to))));
             nodes(Role.META).forEach(from -> nodes(Role.META).forEach(to -> links.add(new Link(from.toString(), to))));
-            links.removeIf(link -> link.from().equals(link.to().toString()));
+            links.removeIf(link ->
+                    link.from().equals(link.to().toString()) || link.to().equals(FRONT));
         }
         return links;
     }
@@ -163,6 +174,13 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
         return links().contains(link) ? entrance(link) : exit(link);
     }
 
+    /** Where clients, or the front, reach the gateways. */
+    List<InetSocketAddress> waysToGateways() {
+        return nodes(Role.GATEWAY).stream()
+                .map(gateway -> way(new Link(CLIENTS, gateway)))
+                .toList();
+    }
+
     /** The port for AMQP on the same address as this one for MQTT. */
     InetSocketAddress amqp(InetSocketAddress mqtt) {
         return new InetSocketAddress(mqtt.getAddress(), port(Port.AMQP));
@@ -170,7 +188,8 @@ record Layout(int block, int gateways, int brokers, Replication replication, boo
 
     private int port(Link link) {
         boolean gateway = link.to().role() == Role.GATEWAY;
-        return port(!gateway ? Port.SERVICE : link.from().equals(CLIENTS) ? Port.MQTT : Port.PEERS);
+        Port ofClients = hasFront() ? Port.SERVICE : Port.MQTT;
+        return port(!gateway ? Port.SERVICE : link.from().equals(CLIENTS) ? ofClients : Port.PEERS);
     }
 
     /** The hosts file of one process. */

@@ -170,7 +170,9 @@ final class ReplayLoad implements FeatureLoad, ClientObserver {
 
         @Override
         public void answered(long askedNanos) {
-            redeliveries.answered(name, askedNanos);
+            if (scene.isAnswerOfGateway(askedNanos, System.nanoTime())) {
+                redeliveries.answered(name, askedNanos);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
@@ -32,6 +33,9 @@ final class Scene {
     /** How long a gateway tries to subscribe before it refuses, and a second more. */
     private static final long SUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Within this time, brokers register again with a name server that was away. */
+    static final long REGISTRATION_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     final MqttServers gateways;
 
     final EventLog log;
@@ -47,6 +51,9 @@ final class Scene {
     /** Whether the history has every message. */
     final boolean logMessages;
 
+    /** Whether {@link #gateways} is one front. */
+    final boolean hasFront;
+
     private final long slackNanos;
 
     private final Random random;
@@ -57,6 +64,7 @@ final class Scene {
     Scene(Options options, MqttServers gateways, EventLog log, int seed) {
         this.gateways = gateways;
         this.log = log;
+        this.hasFront = options.on("front");
         this.random = new Random(seed);
         this.logMessages = options.get("history").equals("messages");
         this.slackNanos = options.nanos("broker-slack");
@@ -72,6 +80,35 @@ final class Scene {
     /** Whether there was a fault at any time from one moment to the other. */
     boolean hadFault(long from, long to) {
         return faults.stream().anyMatch(fault -> fault.touches(from, to));
+    }
+
+    /** The same without planned faults, which excuse only delays. */
+    boolean hadUnplannedFault(long from, long to) {
+        return unplanned().anyMatch(fault -> fault.touches(from, to));
+    }
+
+    private Stream<InjectedFault> unplanned() {
+        return faults.stream().filter(one -> !one.fault.kind().isPlanned());
+    }
+
+    /** From when on the faults so far, which must be healed, have no consequences. */
+    long calmNanos(long now) {
+        long after = Math.max(slackNanos, LEASE.toNanos());
+        return now
+                + unplanned()
+                        .mapToLong(one -> one.healed
+                                - now
+                                + after
+                                + (one.fault.family().equals("names") ? REGISTRATION_NANOS : 0))
+                        .reduce(0, Math::max);
+    }
+
+    /** A front without a ready gateway answers PINGREQ itself, which does not prove that a gateway has read anything. */
+    boolean isAnswerOfGateway(long askedNanos, long now) {
+        return !hasFront
+                || faults.stream()
+                        .noneMatch(
+                                one -> one.fault.hindersSubscriptions() && one.touches(askedNanos - UNREAD_NANOS, now));
     }
 
     /** Runs a task on the thread of the scene, unless it has ended. */
@@ -107,7 +144,6 @@ final class Scene {
     /** A SUBSCRIBE needs the metadata, and all gateways have to know of it. */
     boolean mayRefuse() {
         long now = System.nanoTime();
-        return faults.stream()
-                .anyMatch(one -> one.fault.hindersSubscriptions() && one.touches(now - SUBSCRIBE_NANOS, now));
+        return unplanned().anyMatch(one -> one.fault.hindersSubscriptions() && one.touches(now - SUBSCRIBE_NANOS, now));
     }
 }

@@ -58,7 +58,7 @@ final class SharedGroups implements ClientObserver, AutoCloseable {
                 SharedGroupChecker checker = new SharedGroupChecker(
                         kind.qos(),
                         kind.ordered(),
-                        (from, to) -> scene.hadFault(from - CALM_NANOS, to),
+                        (from, to) -> scene.hadUnplannedFault(from - CALM_NANOS, to),
                         scene::mayBeReordered);
                 groups.add(new SharedGroup(scene, clients, kind, checker, versions));
             }

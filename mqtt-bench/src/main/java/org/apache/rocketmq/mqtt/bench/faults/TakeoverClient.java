@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * the session has moved. All its connections send PINGREQs. It acts on the thread of the run, and event loops tell it.
  */
 final class TakeoverClient {
+    /** A part of their client ids. */
+    static final String NAME = "takeover-";
+
     private static final int PING_MILLIS = 500;
     private static final int RETRY_MILLIS = 300;
 
@@ -22,7 +25,7 @@ final class TakeoverClient {
     TakeoverClient(Scene scene, LoadClients clients, TakeoverChecker takeovers, int number) {
         this.scene = scene;
         this.takeovers = takeovers;
-        this.connect = scene.gateways.connect(clients.clientId("takeover-" + number), 0, number % 2 == 0);
+        this.connect = scene.gateways.connect(clients.clientId(NAME + number), 0, number % 2 == 0);
         this.gateway = number;
     }
 

@@ -23,6 +23,12 @@ record Targets(Cluster cluster) {
     /** In controller mode, the replica of the first broker that is not its master. */
     static final String REPLICA = "broker-1-slave";
 
+    /** All gateways, one after another. */
+    static final String IN_TURN = "gateway-all-in-turn";
+
+    /** All gateways at the same time. */
+    static final String TOGETHER = "gateway-all-together";
+
     private static final int ELECTION_SECONDS = 10;
 
     Optional<Node> process(String name) {

@@ -6,19 +6,19 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.load.Pacer;
 
 /** Waits for a state of other processes, and asks them seldom enough to add no load. */
-final class Wait {
+public final class Wait {
     private static final int SECONDS = 120;
     private static final double PAUSE_SECONDS = 0.2;
 
     /** An exception means "not yet". */
-    interface Condition {
+    public interface Condition {
         boolean holds() throws IOException;
     }
 
     private Wait() {}
 
     /** @throws IOException if the condition does not hold within two minutes */
-    static void until(String what, Condition condition) throws IOException {
+    public static void until(String what, Condition condition) throws IOException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         String reason;
         do {

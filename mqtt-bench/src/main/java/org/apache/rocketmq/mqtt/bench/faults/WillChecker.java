@@ -168,9 +168,6 @@ final class WillChecker {
         /** Consequences of a fault last a little longer than the fault. */
         private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-        /** Within this time, brokers register again with a name server that was away. */
-        private static final long REGISTRATION_NANOS = TimeUnit.SECONDS.toNanos(30);
-
         /** How late a client may notice that its gateway was killed. */
         private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -209,7 +206,7 @@ final class WillChecker {
         }
 
         private static long calm(InjectedFault fault) {
-            return fault.fault.family().equals("names") ? REGISTRATION_NANOS : CALM_NANOS;
+            return fault.fault.family().equals("names") ? Scene.REGISTRATION_NANOS : CALM_NANOS;
         }
 
         /** Without faults of slaves, which delay nothing. */

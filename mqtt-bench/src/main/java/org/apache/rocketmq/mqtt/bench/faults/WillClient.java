@@ -83,7 +83,7 @@ record WillClient(Scene scene, LoadClients clients, WillChecker wills, int flow)
             if (disconnected == 0) {
                 return End.DIED;
             }
-            boolean sure = byServer && !scene.hadFault(disconnected - CALM_NANOS, now);
+            boolean sure = byServer && !scene.hadUnplannedFault(disconnected - CALM_NANOS, now);
             return sure ? End.DISCONNECTED : End.UNKNOWN;
         }
     }

@@ -52,6 +52,11 @@ public record CompareTest(boolean transports) implements Scenario {
             this.clients = clients;
         }
 
+        /** Of all measured turns. */
+        public long medianMicros() {
+            return all.endToEnd().percentile(50);
+        }
+
         private void turn(Options options, long nanos, Report report) {
             long start = System.nanoTime();
             last = clients.timings().begin(start + SETTLE_NANOS);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -333,6 +334,26 @@ public final class DeliveryChecker {
     synchronized long repeats() {
         return paths().mapToLong(path -> path.counts.getOrDefault("duplicated", 0L))
                 .sum();
+    }
+
+    synchronized long outOfOrder() {
+        return paths().mapToLong(path -> path.counts.getOrDefault("out_of_order", 0L))
+                .sum();
+    }
+
+    /** Tells what went wrong, and where, for each flow that a receiver has not got exactly once, at any QoS. */
+    synchronized void inexactPaths(BiConsumer<String, String> found) {
+        paths().forEach(path -> {
+            BitSet missing = path.missing();
+            if (!missing.isEmpty()) {
+                found.accept(
+                        "subscriptions with lost messages (QoS " + path.kind + ")",
+                        path.receiver.name + " from message " + missing.nextSetBit(0));
+            }
+            if (path.counts.containsKey("duplicated")) {
+                found.accept("subscriptions with repeated messages (QoS " + path.kind + ")", path.receiver.name);
+            }
+        });
     }
 
     public synchronized long unacknowledged() {

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.bench.load;
 import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
 
 /** Pairs of clients whose messages show whether other work slows a server. Belongs to the thread of the scenario. */
-final class LivePairs implements AutoCloseable {
+public final class LivePairs implements AutoCloseable {
     private static final int IN_FLIGHT = 32;
 
     private final Options options;
@@ -12,7 +12,7 @@ final class LivePairs implements AutoCloseable {
     private final LoadClients clients;
 
     /** Connects them. */
-    LivePairs(Options options, MqttServers servers, Report report) {
+    public LivePairs(Options options, MqttServers servers, Report report) {
         this.options = options;
         this.report = report;
         Topology pairs = Topology.pairs(options.topicPrefix("live"), options.number("pairs"), 1, 1);
@@ -20,7 +20,7 @@ final class LivePairs implements AutoCloseable {
     }
 
     /** At the highest rate, at which the JVM compiles soonest, and then at the fixed one. */
-    void warmUp() {
+    public void warmUp() {
         double unused = throughput(options.nanos("warmup") * 3 / 4);
         long now = System.nanoTime();
         Pacer.run(options.number("rate"), now, now + options.nanos("warmup") / 4, clients::send);

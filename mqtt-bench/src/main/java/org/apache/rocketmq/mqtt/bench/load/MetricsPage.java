@@ -62,6 +62,15 @@ public record MetricsPage(Map<String, Double> values, Set<String> gauges) {
                 .sum();
     }
 
+    /** @throws IOException if the page has no value with this name and no labels */
+    public long count(String name) throws IOException {
+        Double value = values.get(name);
+        if (value == null) {
+            throw new IOException("the metric " + name + " is missing");
+        }
+        return value.longValue();
+    }
+
     /** How much the counters grew whose names contain the pattern. */
     public Map<String, Double> grownSince(MetricsPage before, Pattern filter) {
         Map<String, Double> grown = new TreeMap<>();

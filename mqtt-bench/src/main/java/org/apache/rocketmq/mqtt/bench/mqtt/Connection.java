@@ -65,6 +65,7 @@ public final class Connection extends ByteToMessageDecoder {
     private boolean accepted;
     private boolean left;
     private boolean closing;
+    private boolean timedOut;
     private boolean over;
     private boolean flushDue;
 
@@ -177,6 +178,7 @@ public final class Connection extends ByteToMessageDecoder {
         write(out -> Frames.connect(out, connect));
         Runnable expire = () -> {
             if (!accepted) {
+                timedOut = true;
                 reason = "no answer within " + servers.timeoutMillis() + " ms";
                 ctx.close();
             }
@@ -233,6 +235,7 @@ public final class Connection extends ByteToMessageDecoder {
             close(ctx);
         } else if (body.getByte(1) != 0) {
             reason = "refused with code " + body.getUnsignedByte(1);
+            servers.lost(connect.clientId(), reason);
             close(ctx);
         } else {
             accepted = true;
@@ -254,6 +257,9 @@ public final class Connection extends ByteToMessageDecoder {
         if (period > 0) {
             Runnable next = () -> {
                 if (silent) {
+                    if (!closing && !left) {
+                        servers.lost(connect.clientId(), "no PINGRESP for " + period + " ms");
+                    }
                     close(ctx);
                 } else {
                     silent = true;
@@ -297,6 +303,9 @@ public final class Connection extends ByteToMessageDecoder {
     private void end() {
         if (!over) {
             over = true;
+            if (!closing && !left && !timedOut) {
+                servers.lost(connect.clientId(), reason);
+            }
             events.ended(!closing, reason);
         }
     }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -64,6 +65,7 @@ public final class MqttServers implements AutoCloseable {
     private final boolean mqtt5;
     private final MultiThreadIoEventLoopGroup group;
     private final List<EventLoop> loops = new ArrayList<>();
+    private volatile BiConsumer<String, String> losses = (clientId, reason) -> {};
 
     /** @param mqtt5 whether {@link #connect} is for MQTT 5.0 and not for 3.1.1 */
     public MqttServers(
@@ -103,6 +105,18 @@ public final class MqttServers implements AutoCloseable {
     /** The event loop of connection number {@code index}. */
     public EventLoop loop(int index) {
         return loops.get(index % loops.size());
+    }
+
+    /**
+     * @param observer gets, on an event loop, client id and reason of each connection that a server has refused, has closed
+     *     before a DISCONNECT, or has left without PINGRESP
+     */
+    public void observeLosses(BiConsumer<String, String> observer) {
+        losses = observer;
+    }
+
+    void lost(String clientId, String reason) {
+        losses.accept(clientId, reason);
     }
 
     int timeoutMillis() {

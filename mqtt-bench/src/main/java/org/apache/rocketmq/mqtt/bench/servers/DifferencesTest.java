@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.bench.faults.Cluster;
@@ -25,11 +26,16 @@ public final class DifferencesTest implements Scenario {
     @Override
     public void run(Options options, Report report) throws Exception {
         Program given = givenProgram(options);
+        if (hasFront(options) && !options.get("port").isEmpty()) {
+            throw new UsageException("--port: not with --front or --move, which start their own servers");
+        }
         if (Mosquitto.program().isEmpty()) {
             throw new IOException(Mosquitto.MISSING);
         }
         if (!options.get("port").isEmpty()) {
             compare(runningGateways(options), given, options, report);
+        } else if (hasFront(options)) {
+            compareThroughFront(given, options, report);
         } else if (options.number("gateways") == 1) {
             Distribution distribution = new Distribution(options.folder("distribution"));
             try (Processes processes = new Processes(options.folder("work"), "gateway")) {
@@ -39,6 +45,23 @@ public final class DifferencesTest implements Scenario {
         } else {
             try (Cluster cluster = Cluster.start(options, options.number("gateways"), 1)) {
                 compare(cluster.gateways(), given, options, report);
+            }
+        }
+    }
+
+    private static boolean hasFront(Options options) {
+        return options.on("front") || options.on("move");
+    }
+
+    private static void compareThroughFront(@Nullable Program given, Options options, Report report)
+            throws IOException, UsageException {
+        try (FrontCluster cluster = FrontCluster.start(options, options.on("move"))) {
+            cluster.scaleTo(options.number("gateways"));
+            compare(Collections.nCopies(options.number("gateways"), cluster.front()), given, options, report);
+            long moves = cluster.moves();
+            report.put("run", "moves", moves);
+            if (options.on("move") && moves == 0) {
+                report.fault("no connection has moved");
             }
         }
     }
@@ -91,7 +114,9 @@ public final class DifferencesTest implements Scenario {
             report.faultIf(failures.size(), "programs show differences that are not listed");
             for (Failure small : campaign.shrink(failures, options.number("shrink"))) {
                 String origin = given == null ? "seed " + (seed + small.index()) : "the given program";
-                report.fault(origin + ", made smaller:\n" + small.describe(gateways.size()));
+                String front = options.on("move") ? " --move" : options.on("front") ? " --front" : "";
+                report.fault(origin + ", made smaller:\n"
+                        + small.describe(gateways.size()).stripTrailing() + front + "\n");
             }
         }
     }

@@ -20,7 +20,7 @@ class CommandsTest {
     /** Only brokers have a port for replication, so that there may be more gateways than brokers. */
     @Test
     void preparesAllProcessesOfAClusterWithOneBroker(@TempDir Path work) throws IOException {
-        Layout layout = new Layout(77, 3, 1, Replication.NONE, false, List.of(1, 2, 3, 4, 5, 6, 7));
+        Layout layout = new Layout(77, 3, 1, Replication.NONE, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7));
         Commands commands = new Commands(layout, new Programs(work, Optional.empty(), Optional.empty()), work, false);
         for (Node node : layout.nodes()) {
             assertThat(commands.prepare(node, Stage.CURRENT).command()).contains("-Dmqtt.role=" + node);
@@ -33,7 +33,7 @@ class CommandsTest {
     }
 
     private static Commands withController(Path work) {
-        Layout layout = new Layout(77, 1, 2, Replication.CONTROLLER, false, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
+        Layout layout = new Layout(77, 1, 2, Replication.CONTROLLER, Wiring.DIRECT, List.of(1, 2, 3, 4, 5, 6, 7, 8, 9));
         Programs programs = new Programs(Path.of("/new"), Optional.of(Path.of("/old")), Optional.of(Path.of("/rmq")));
         return new Commands(layout, programs, work, true);
     }

@@ -14,11 +14,11 @@ class LayoutTest {
     private static final Node GATEWAY = new Node(Role.GATEWAY, 1);
     private static final Node OTHER = new Node(Role.GATEWAY, 2);
 
-    private final Layout layout = layout(true);
+    private final Layout layout = layout(Wiring.PROXIED);
 
-    private static Layout layout(boolean proxied) {
+    private static Layout layout(Wiring wiring) {
         return new Layout(
-                77, 2, 2, Replication.SLAVE, proxied, List.of(20_000, 20_001, 20_002, 20_003, 20_004, 1, 2, 3));
+                77, 2, 2, Replication.SLAVE, wiring, List.of(20_000, 20_001, 20_002, 20_003, 20_004, 1, 2, 3));
     }
 
     @Test
@@ -46,7 +46,7 @@ class LayoutTest {
 
     @Test
     void namesLeadToTheProcessesIfThereAreNoLinks() {
-        Layout direct = layout(false);
+        Layout direct = layout(Wiring.DIRECT);
         assertThat(direct.links()).isEmpty();
         assertThat(direct.hosts(GATEWAY))
                 .contains("127.77.0.22 meta-2.faults")
