@@ -13,6 +13,10 @@ public final class Gauge {
         meters.gauge(name, value::sum);
     }
 
+    public long value() {
+        return value.sum();
+    }
+
     public void up() {
         value.increment();
     }

@@ -28,7 +28,14 @@ final class AddressCounts {
         return false;
     }
 
-    /** Undoes one successful {@link #tryAdd}. */
+    /** Counts a connection even above the limit. */
+    void add(long address) {
+        if (max != 0) {
+            counts.merge(address, 1, Integer::sum);
+        }
+    }
+
+    /** Undoes one {@link #add} or successful {@link #tryAdd}. */
     void remove(long address) {
         if (max != 0) {
             counts.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);

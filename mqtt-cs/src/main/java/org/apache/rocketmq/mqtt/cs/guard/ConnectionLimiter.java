@@ -169,6 +169,35 @@ public final class ConnectionLimiter {
         return rate.tryAcquire(now) || close(channel, RejectReason.CONNECT_RATE, address);
     }
 
+    /**
+     * Counts a connection that comes with its session from another gateway. It has passed the limits for new connections
+     * there. Returns false, and leaves it open, if the node is full.
+     */
+    public boolean acceptMoved(Channel channel, String address) {
+        if (connections.incrementAndGet() > maxConnections) {
+            connections.decrementAndGet();
+            return false;
+        }
+        Ticket ticket = new Ticket();
+        ticket.isPending = false;
+        ticket.address = keyOf(address);
+        connectionsByAddress.add(ticket.address);
+        channel.closeFuture().addListener(ticket);
+        return true;
+    }
+
+    public boolean isFull() {
+        return connections.get() >= maxConnections;
+    }
+
+    public boolean isOverloaded() {
+        return overloaded.getAsBoolean();
+    }
+
+    public boolean isDraining() {
+        return draining.getAsBoolean();
+    }
+
     private static String addressOf(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
                 ? remote.getAddress().getHostAddress()
@@ -287,7 +316,7 @@ public final class ConnectionLimiter {
     /** The connection has a session now, so it is not pending. Called on its event loop. */
     public void connected(Channel channel) {
         Ticket ticket = channel.attr(TICKET).get();
-        if (ticket != null) { // null in tests without a limiter
+        if (ticket != null) { // null after a move, and in tests without a limiter
             ticket.releasePending();
         }
     }

@@ -2,9 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
@@ -18,12 +16,15 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
@@ -36,10 +37,10 @@ import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
@@ -48,11 +49,14 @@ import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
 import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.group.QueueOperations;
+import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
 import org.apache.rocketmq.mqtt.cs.session.SubscriptionSurvey;
+import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +71,7 @@ import org.slf4j.LoggerFactory;
 public final class MqttServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
-    private static final int ACCEPT_BACKLOG = 4_096;
+    private static final long MIN_WAIT_FOR_FRONTS_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MIN_WAIT_FOR_WRITES_NANOS = Duration.ofSeconds(3).toNanos();
     static final long DRAIN_PAUSE_MILLIS = 100;
     /** The rest of the close time-out remains for answering the requests of the last batch. */
@@ -83,14 +87,17 @@ public final class MqttServer implements AutoCloseable {
     private final IdentityHashMap<EventExecutor, EventLoopServices> loops = new IdentityHashMap<>();
     private final Map<Listener, Protocol> protocols = new LinkedHashMap<>();
 
-    /** The listening sockets by listener name, in the order of the settings. */
-    private final Map<String, Channel> listening = new LinkedHashMap<>();
+    private final ServerSockets listening = new ServerSockets();
+    private final ConnectMeters connectMeters;
 
     private @Nullable Resources resources;
+    private @Nullable Fronts fronts;
     private volatile @Nullable Forwarders forwarders;
 
     /** What {@link #start} creates and {@link #close} releases. */
     private record Resources(Transports transports, EventLoopGroup acceptor, ClientLoops workers) {}
+
+    private record Fronts(LinkAcceptor links, StreamPipeline streams) {}
 
     /** A server with event loops of its own. */
     public MqttServer(ConnectSettings settings, Ports ports) {
@@ -111,6 +118,7 @@ public final class MqttServer implements AutoCloseable {
         this.sharedLoops = sharedLoops;
         this.settings = settings;
         this.ports = ports;
+        this.connectMeters = new ConnectMeters(ports.meters());
         this.node = NodeServices.of(settings, ports, devices, autoSubscriptions);
         this.subscriptions = new SubscriptionSurvey(node);
         serve(settings.listeners(), ListenerPipeline::addMqtt);
@@ -137,7 +145,6 @@ public final class MqttServer implements AutoCloseable {
             handshakes.put(loop, new TlsHandshakeQueue(loop));
         });
         ServerBootstrap bootstrap = bootstrap(acceptor, workers);
-        ConnectMeters connectMeters = new ConnectMeters(ports.meters());
         protocols.forEach((each, protocol) -> {
             ListenerPipeline pipeline =
                     new ListenerPipeline(transports.of(each), protocol, loops, handshakes, connections, connectMeters);
@@ -150,18 +157,33 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private void bind(Listener listener, ServerBootstrap bootstrap) {
-        ChannelFuture bound = bootstrap.bind(listener.host(), listener.port()).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
+        try {
+            listening.bind(listener, bootstrap);
+        } catch (GatewayException e) {
             close();
-            throw new GatewayException(
-                    Category.FATAL,
-                    "cannot listen on " + listener.host() + ":" + listener.port() + " for " + listener.name() + ": "
-                            + bound.cause(),
-                    bound.cause());
+            throw e;
         }
-        // after Netty's own handler, which pauses the socket after a failure
-        bound.channel().pipeline().addLast(new AcceptFailureLogger(listener.name()));
-        listening.put(listener.name(), bound.channel());
+    }
+
+    /**
+     * Accepts the links of fronts, and returns the bound address. To be called once, after {@link #start}.
+     *
+     * @param isReady whether the gateway can serve sessions; event loops call it often
+     * @throws GatewayException FATAL if the address or a TLS file is invalid; then the server is closed
+     */
+    public InetSocketAddress acceptFronts(InetSocketAddress address, LinkSecurity security, BooleanSupplier isReady) {
+        Resources started = Objects.requireNonNull(resources);
+        StreamPipeline streams = new StreamPipeline(node, isReady, stream -> {
+            connections.add(stream);
+            ListenerPipeline.addMqtt(stream, Objects.requireNonNull(loops.get(stream.eventLoop())), connectMeters);
+        });
+        try {
+            fronts = new Fronts(new LinkAcceptor(security, streams, started.workers.group(), ports.meters()), streams);
+            return fronts.links.bind(address, started.acceptor);
+        } catch (GatewayException e) {
+            close();
+            throw e;
+        }
     }
 
     /** The acceptor thread is mostly idle; on a busy thread, a delay would look like a pause of the process. */
@@ -171,17 +193,7 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
-        return new ServerBootstrap()
-                .group(acceptor, workers)
-                .channel(SocketIo.SERVER_CHANNEL)
-                .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                // the handlers close the connection when all packets are handled
-                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+        return ServerSockets.bootstrap(acceptor, workers)
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(settings.writeBufferLow(), settings.writeBufferHigh()));
@@ -194,9 +206,7 @@ public final class MqttServer implements AutoCloseable {
 
     /** Address and port of each listener by name, in the order of the settings. */
     public Map<String, InetSocketAddress> addresses() {
-        Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-        listening.forEach((name, channel) -> addresses.put(name, (InetSocketAddress) channel.localAddress()));
-        return addresses;
+        return listening.addresses();
     }
 
     /** One line with the state of the connection limits and the overload protection. Thread-safe. */
@@ -252,6 +262,8 @@ public final class MqttServer implements AutoCloseable {
      * connection closes when the client's messages are stored and acknowledged; its session state is stored when its
      * claim ends. Wills are published, because the clients did not send DISCONNECT [MQTT-3.1.2-8].
      *
+     * <p>Connections of fronts are handed over instead.
+     *
      * <p>Takes slightly longer than the close time-out at most; the remaining connections are then closed at once. Does
      * nothing if the server is closed already.
      */
@@ -263,7 +275,11 @@ public final class MqttServer implements AutoCloseable {
             return;
         }
         long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
-        listening.values().forEach(channel -> channel.close().awaitUninterruptibly());
+        listening.close();
+        if (fronts != null) {
+            fronts.links.stopListening();
+            fronts.streams.stop();
+        }
         Forwarders forwards = forwarders;
         CompletionStage<Void> forwarded = forwards == null ? CompletableFuture.completedStage(null) : forwards.close();
         current.transports.close();
@@ -271,6 +287,9 @@ public final class MqttServer implements AutoCloseable {
         if (!connections.newCloseFuture().awaitUninterruptibly(remaining(deadline), TimeUnit.NANOSECONDS)) {
             LOG.warn("{} connections closed with requests unanswered", connections.size());
             connections.close().awaitUninterruptibly();
+        }
+        if (fronts != null) {
+            fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
         node.groups().close().toCompletableFuture().join();
         await(forwarded, deadline, "the receiver of a forward has not answered");
@@ -288,7 +307,7 @@ public final class MqttServer implements AutoCloseable {
 
     private void drain() {
         // a connection closed by its client stays in the group for a moment
-        List<Channel> all = connections.stream().filter(Channel::isActive).toList();
+        List<Channel> all = directConnections().filter(Channel::isActive).toList();
         int batch = drainBatch(all.size(), settings.drainPerSecond(), settings.closeTimeout());
         if (!all.isEmpty()) {
             LOG.info("gateway stops, closing {} connections in batches of {}", all.size(), batch);
@@ -299,7 +318,11 @@ public final class MqttServer implements AutoCloseable {
             }
             all.subList(from, Math.min(from + batch, all.size())).forEach(MqttServer::sendStop);
         }
-        connections.forEach(MqttServer::sendStop); // connections accepted in the meantime
+        directConnections().forEach(MqttServer::sendStop); // connections accepted in the meantime
+    }
+
+    private Stream<Channel> directConnections() {
+        return connections.stream().filter(channel -> !(channel instanceof FrontConnection));
     }
 
     /** Returns how many connections to close together so that all are closed in time, but not faster than needed. */

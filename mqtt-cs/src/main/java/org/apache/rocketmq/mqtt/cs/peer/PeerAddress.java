@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param host name or address; an IPv6 address without brackets
  * @param port 1..65535
  */
-record PeerAddress(String host, int port) {
+public record PeerAddress(String host, int port) {
 
     private static final Pattern FORMAT = Pattern.compile("(?:\\[([^]]+)]|([^:\\[\\]]+))(?::(\\d{1,5}))?");
     private static final int MAX_PORT = 65_535;
@@ -26,7 +26,7 @@ record PeerAddress(String host, int port) {
      * @param defaultPort port if the text contains none; 0: the text must contain one
      * @throws GatewayException FATAL if the text has another format
      */
-    static PeerAddress parse(String text, int defaultPort) {
+    public static PeerAddress parse(String text, int defaultPort) {
         Matcher parts = FORMAT.matcher(text);
         if (parts.matches()) {
             String host = parts.group(1) == null ? parts.group(2) : parts.group(1);

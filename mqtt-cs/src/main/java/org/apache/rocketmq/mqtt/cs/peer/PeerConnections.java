@@ -86,7 +86,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
         EventLoop loop = SocketIo.newGroup(1, "mqtt-peer").next();
         LinkContext context =
                 new LinkContext(self, settings, meters, handlers, new SecureRandom(), loop, resolver, tls);
-        PendingPeers incoming = new PendingPeers(meters);
+        PendingPeers incoming = new PendingPeers(address -> meters.rejected(PeerMeters.Rejection.CROWDED, address, ""));
         ChannelFuture binding = new ServerBootstrap()
                 .group(loop)
                 .channel(SocketIo.SERVER_CHANNEL)

@@ -9,39 +9,49 @@ import org.apache.rocketmq.mqtt.cs.Hmac;
 
 /**
  * Proves that both sides of a connection know the cluster secret, without sending it. Each side sends a random nonce. A
- * proof is the HMAC-SHA256, with the secret as key, of the side that sends it, the protocol version, both names and both
+ * proof is the HMAC-SHA256, with the secret as key, of the side that sends it, the protocol, both names and both
  * nonces, so it cannot be used for another connection. The caller sends its proof first, so that a stranger who calls
  * receives nothing that helps to guess the secret.
  *
  * <p>The frames after the handshake are protected only if the connection uses TLS. Then the proof includes both
  * certificates, so that an attacker with a certificate, but without the secret, cannot relay the handshake.
  *
+ * @param label names the protocol, so that a proof is of no use in another
  * @param binding see {@link PeerTls#binding}; empty without TLS
  */
-record PeerHandshake(String caller, String called, Payload callerNonce, Payload calledNonce, Payload binding) {
+public record PeerHandshake(
+        String label, String caller, String called, Payload callerNonce, Payload calledNonce, Payload binding) {
 
     private static final byte BY_CALLER = 1;
     private static final byte BY_CALLED = 2;
 
-    static Payload nonce(SecureRandom random) {
+    /** Fronts of earlier releases compute proofs too, so this does not follow the version of a protocol. */
+    private static final byte FORMAT = 1;
+
+    /** Between two gateways. */
+    PeerHandshake(String caller, String called, Payload callerNonce, Payload calledNonce, Payload binding) {
+        this("rocketmq-mqtt peer", caller, called, callerNonce, calledNonce, binding);
+    }
+
+    public static Payload nonce(SecureRandom random) {
         byte[] bytes = new byte[PeerFrame.NONCE_BYTES];
         random.nextBytes(bytes);
         return Payload.of(bytes);
     }
 
-    Payload callerProof(String secret) {
+    public Payload callerProof(String secret) {
         return proof(BY_CALLER, secret);
     }
 
-    Payload calledProof(String secret) {
+    public Payload calledProof(String secret) {
         return proof(BY_CALLED, secret);
     }
 
     private Payload proof(byte by, String secret) {
         return Payload.of(new Hmac("HmacSHA256", secret.getBytes(StandardCharsets.UTF_8))
                 .of(
-                        "rocketmq-mqtt peer".getBytes(StandardCharsets.UTF_8),
-                        new byte[] {by, PeerFrame.VERSION},
+                        label.getBytes(StandardCharsets.UTF_8),
+                        new byte[] {by, FORMAT},
                         Hmac.withLength(caller.getBytes(StandardCharsets.UTF_8)),
                         Hmac.withLength(called.getBytes(StandardCharsets.UTF_8)),
                         Hmac.withLength(callerNonce.bytes()),
@@ -50,7 +60,7 @@ record PeerHandshake(String caller, String called, Payload callerNonce, Payload 
     }
 
     /** Compares in constant time. */
-    static boolean isSame(Payload expected, Payload given) {
+    public static boolean isSame(Payload expected, Payload given) {
         return MessageDigest.isEqual(expected.bytes(), given.bytes());
     }
 }

@@ -27,14 +27,14 @@ import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
  * cluster secret instead, and this proof includes both certificates ({@link #binding}), so that an attacker who has a
  * certificate, but not the secret, cannot relay the connection. Thread-safe.
  */
-final class PeerTls {
+public final class PeerTls {
 
     final TlsIdentity identity;
     private final SslContext client;
     private final SslContext server;
 
     /** @throws GatewayException FATAL, with the name of the file that is not valid */
-    PeerTls(TlsFiles files) {
+    public PeerTls(TlsFiles files) {
         this.identity = TlsIdentity.of(files);
         try {
             this.client = common(SslContextBuilder.forClient().keyManager(identity.own()))
@@ -54,23 +54,23 @@ final class PeerTls {
                 .protocols("TLSv1.3");
     }
 
-    SslHandler newHandler(Channel channel, boolean isCaller) {
+    public SslHandler newHandler(Channel channel, boolean isCaller) {
         return (isCaller ? client : server).newHandler(channel.alloc());
     }
 
     /** Whether one side does not accept the certificate of the other, or does not use TLS. */
-    static boolean isTlsFailure(Throwable fault) {
+    public static boolean isTlsFailure(Throwable fault) {
         return fault instanceof SSLException || fault.getCause() instanceof SSLException;
     }
 
     /** Returns the reason without the received bytes, which Netty's message contains. */
-    static String describe(Throwable fault) {
+    public static String describe(Throwable fault) {
         Throwable cause = fault instanceof SSLException || fault.getCause() == null ? fault : fault.getCause();
         return cause instanceof NotSslRecordException ? "not TLS" : String.valueOf(cause.getMessage());
     }
 
     /** Returns a hash of both certificates, which is the same on both sides. Empty without TLS. */
-    static Payload binding(Channel channel, boolean isCaller) {
+    public static Payload binding(Channel channel, boolean isCaller) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             return Payload.EMPTY;

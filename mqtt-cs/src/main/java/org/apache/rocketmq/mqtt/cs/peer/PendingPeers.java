@@ -10,29 +10,30 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.apache.rocketmq.mqtt.cs.peer.PeerMeters.Rejection;
 
 /**
  * The incoming connections: those that have not completed the handshake, and one from each gateway. If too many are
  * pending, closes the oldest one of the address that has most of them. A gateway completes the handshake at once, so
  * connections of other hosts cannot keep it out. Event loop only.
  */
-final class PendingPeers {
+public final class PendingPeers {
 
     static final int MAX_PENDING = 64;
 
-    private final PeerMeters meters;
+    private final Consumer<String> onCrowded;
     private final Set<Channel> pending = new LinkedHashSet<>();
     /** The connection of each gateway, by name. */
     private final Map<String, Channel> accepted = new HashMap<>();
 
-    PendingPeers(PeerMeters meters) {
-        this.meters = meters;
+    /** @param onCrowded gets the address of each connection that is closed to make room */
+    public PendingPeers(Consumer<String> onCrowded) {
+        this.onCrowded = onCrowded;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    void add(Channel channel) {
+    public void add(Channel channel) {
         pending.add(channel);
         if (pending.size() > MAX_PENDING) {
             Map<String, List<Channel>> byAddress = pending.stream()
@@ -42,7 +43,7 @@ final class PendingPeers {
                     .orElseThrow()
                     .get(0);
             pending.remove(closed);
-            meters.rejected(Rejection.CROWDED, addressOf(closed), "");
+            onCrowded.accept(addressOf(closed));
             closed.close();
         }
     }
@@ -51,7 +52,7 @@ final class PendingPeers {
         return channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "closed";
     }
 
-    void remove(Channel channel) {
+    public void remove(Channel channel) {
         pending.remove(channel);
         accepted.values().remove(channel);
     }

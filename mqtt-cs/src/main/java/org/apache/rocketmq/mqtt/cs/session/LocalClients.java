@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.apache.rocketmq.mqtt.cs.session.SessionSurvey.Surveyed;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +161,9 @@ public final class LocalClients implements ConnectedClients {
         }
         long batch = Math.max(1, node.settings().drainPerSecond() * DRAIN_PAUSE_MILLIS / 1_000);
         node.registry().all().stream()
-                .filter(slot -> slot.owner() instanceof ChannelOwner) // a group ends with its last member
+                // a group ends with its last member, and a front moves its clients
+                .filter(slot ->
+                        slot.owner() instanceof ChannelOwner owner && !(owner.channel() instanceof FrontConnection))
                 .limit(batch)
                 .forEach(slot -> slot.owner().end(EndRequest.STOP));
         Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DRAIN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);

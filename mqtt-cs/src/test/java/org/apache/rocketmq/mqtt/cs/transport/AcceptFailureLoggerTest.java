@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.net;
+package org.apache.rocketmq.mqtt.cs.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

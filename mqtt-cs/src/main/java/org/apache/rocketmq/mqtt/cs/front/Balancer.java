@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.cs.link.Availability;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where the streams of one event loop go, and how many move at a time. It counts only its own streams: if each
+ * event loop is balanced, the gateways are, and fronts cannot work against each other. Event loop only.
+ */
+final class Balancer {
+    /** The pause of a client is this number divided by the rate at which gateways resume sessions. */
+    static final int MOVES_OF_FRONT = 256;
+
+    private static final int MIN_MOVES_OF_LOOP = 8;
+    private static final double TOLERANCE = 0.1;
+    private static final int MIN_TOLERANCE = 2;
+    private static final Comparator<GatewayLink> BY_SIZE = Comparator.comparingInt(GatewayLink::size);
+    private static final Comparator<GatewayLink> BEST_FIRST =
+            Comparator.comparing(GatewayLink::isHealthy).reversed().thenComparing(BY_SIZE);
+
+    private final List<GatewayLink> links = new ArrayList<>();
+    private final int maxMoves;
+
+    Balancer(int eventLoops) {
+        this.maxMoves = Math.max(MIN_MOVES_OF_LOOP, MOVES_OF_FRONT / eventLoops);
+    }
+
+    /** The position is random, so that not all event loops prefer the same of two equal gateways. */
+    void add(GatewayLink link) {
+        links.add(ThreadLocalRandom.current().nextInt(links.size() + 1), link);
+    }
+
+    void remove(GatewayLink link) {
+        links.remove(link);
+    }
+
+    /** Returns null if the client must wait. */
+    @Nullable
+    GatewayLink choose(boolean hasTicket) {
+        return targets()
+                .filter(link -> link.output().backlog() == 0 && (!hasTicket || link.arriving() < maxMoves))
+                .min(BEST_FIRST)
+                .orElse(null);
+    }
+
+    private Stream<GatewayLink> targets() {
+        return links.stream().filter(link -> link.availability().takesStreams());
+    }
+
+    /** Takes sessions from draining gateways only as fast as others resume them: until then, they are served. */
+    void drain(int waiting) {
+        for (GatewayLink link : links) {
+            if (link.availability().isDraining()) {
+                boolean isPaced = link.availability() != Availability.STOPPING_NOW
+                        && targets().findAny().isPresent();
+                link.requestMoves(maxMoves - (isPaced ? waiting + moving() : link.leaving()));
+            }
+        }
+    }
+
+    private int moving() {
+        return links.stream().mapToInt(link -> link.leaving() + link.arriving()).sum();
+    }
+
+    void forgetSlowMoves(long now) {
+        links.forEach(link -> link.forgetSlowMoves(now));
+    }
+
+    /** Moves a batch from the fullest gateway. That keeps at least the average, so no stream has to move back. */
+    void rebalance() {
+        GatewayLink fullest = targets().max(BY_SIZE).orElse(null);
+        if (fullest == null || links.stream().anyMatch(link -> link.leaving() > 0)) {
+            return;
+        }
+        IntSummaryStatistics sizes = targets()
+                .filter(link -> link.isHealthy() || link.equals(fullest))
+                .mapToInt(GatewayLink::size)
+                .summaryStatistics();
+        if (sizes.getMax() - sizes.getMin() > Math.max(MIN_TOLERANCE, TOLERANCE * sizes.getAverage())) {
+            int surplus = Math.max(1, (int) (fullest.size() - sizes.getAverage()));
+            fullest.requestMoves(Math.min(surplus, maxMoves / 2 - moving()));
+        }
+    }
+}

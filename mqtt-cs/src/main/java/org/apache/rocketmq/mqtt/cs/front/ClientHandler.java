@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.codec.Fault;
+import org.apache.rocketmq.mqtt.cs.front.FrontMeters.Reason;
+import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
+import org.apache.rocketmq.mqtt.cs.link.LinkOutput;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * One client of the front: passes its bytes to a stream and back, and keeps them between two streams. It outlives its
+ * socket until a gateway has got the last bytes. An idle client has no buffer and no timer. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
+final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOutput.Sender {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
+
+    /** The memory that Netty needs for a waiting write, beside its bytes. */
+    private static final int WRITE_OVERHEAD = 256;
+
+    private final FrontLoop loop;
+    private final Router router;
+    private final Channel channel;
+    private final int port;
+
+    /** Null after the first byte of MQTT. */
+    private @Nullable Future<?> handshakeTimer;
+
+    /** Null while a gateway reads the client. */
+    private @Nullable Transit transit;
+
+    /** Until when the client waits for a gateway. */
+    private long deadline;
+
+    private int unwrittenBytes;
+    private int unwrittenMemory;
+    private boolean inputEnded;
+
+    // valid for one stream
+    private @Nullable GatewayLink link;
+    private int stream;
+    private int credit;
+
+    /** Bytes that the socket has taken and for which the gateway has no new credit yet. */
+    private int written;
+
+    ClientHandler(Router router, Channel channel) {
+        this.loop = router.loop;
+        this.router = router;
+        this.channel = channel;
+        this.port = ((InetSocketAddress) channel.localAddress()).getPort();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        loop.meters().connections.up();
+        handshakeTimer = loop.executor()
+                .schedule(
+                        () -> abort(Reason.HANDSHAKE_TIMEOUT, "no CONNECT in time"),
+                        loop.connectTimeout().toNanos(),
+                        TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns false if the handshake has ended before. */
+    private boolean endHandshake() {
+        if (handshakeTimer == null) {
+            return false;
+        }
+        handshakeTimer.cancel(false);
+        handshakeTimer = null;
+        return true;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            if (!inputEnded && bytes.isReadable()) {
+                read(bytes);
+            }
+        } finally {
+            bytes.release();
+        }
+    }
+
+    private void read(ByteBuf bytes) {
+        if (endHandshake()) { // the address and the certificate are known now
+            transit = new Transit(loop.budget());
+            deadline = loop.now() + loop.connectTimeout().toNanos();
+            router.add(this);
+        }
+        if (transit != null) {
+            if (!transit.unread.append(bytes)) {
+                dropWaitingBytes();
+            }
+        } else if (link != null) {
+            credit -= bytes.readableBytes();
+            link.output().send(stream, new LinkFrame.Data(bytes));
+            if (link.output().backlog() > loop.budget().limit()) {
+                abort(Reason.OUT_OF_MEMORY, "its gateway does not read");
+            }
+        }
+        updateReading();
+    }
+
+    private void dropWaitingBytes() {
+        if (link != null) {
+            link.remove(stream);
+        }
+        close(Reason.OUT_OF_MEMORY, "too many bytes wait for a gateway");
+    }
+
+    private void updateReading() {
+        if (inputEnded) {
+            return;
+        }
+        if (transit != null) {
+            channel.config().setAutoRead(transit.hasRoom());
+        } else if (link != null) {
+            channel.config().setAutoRead(credit > 0 && link.output().isWritableFor(this));
+        }
+    }
+
+    @Override
+    public void linkWritable() {
+        updateReading();
+    }
+
+    /** Sends a frame if a gateway reads the client. */
+    private void send(LinkFrame frame) {
+        if (link != null && transit == null) {
+            link.output().send(stream, frame);
+        }
+    }
+
+    /** Continues on a new stream, which gets all that has waited. */
+    void open(GatewayLink next, int id) {
+        Transit waited = Objects.requireNonNull(transit);
+        transit = null;
+        link = next;
+        stream = id;
+        credit = LinkFrame.WINDOW - waited.unread.size();
+        written = 0;
+        LinkFrame.Source source = LinkFrame.Source.of(port, ConnectionOrigin.of(channel));
+        send(new LinkFrame.Open(
+                source, waited.handover(), LinkFrame.WINDOW - unwrittenBytes, inputEnded, waited.unread.peek()));
+        waited.release();
+        loop.limiter().connected(channel);
+        updateReading();
+    }
+
+    void addCredit(int bytes) {
+        credit += bytes;
+        updateReading();
+    }
+
+    /** Copies the bytes, because a slice would keep the link's whole buffer in memory. */
+    void write(ByteBuf bytes) {
+        int size = bytes.readableBytes();
+        unwrittenBytes += size;
+        ChannelFuture write =
+                channel.writeAndFlush(channel.alloc().ioBuffer(size).writeBytes(bytes));
+        if (write.isDone()) {
+            wrote(size);
+            return;
+        }
+        boolean fits = addMemory(size + WRITE_OVERHEAD);
+        write.addListener(done -> {
+            addMemory(-size - WRITE_OVERHEAD);
+            wrote(size);
+        });
+        if (!fits) {
+            abort(Reason.OUT_OF_MEMORY, "too many bytes wait for slow clients");
+        }
+    }
+
+    private boolean addMemory(int bytes) {
+        unwrittenMemory += bytes;
+        return loop.budget().resize((long) unwrittenMemory - bytes, unwrittenMemory);
+    }
+
+    /** A failed write counts too, so that the session continues to the end of its input. */
+    private void wrote(int size) {
+        unwrittenBytes -= size;
+        written += size;
+        if (written >= LinkFrame.WINDOW / 2) {
+            send(new LinkFrame.Credit(written));
+            written = 0;
+        }
+    }
+
+    /** The gateway gives the connection back, as soon as it knows that no further bytes are on their way. */
+    void pause() {
+        send(LinkFrame.Signal.PAUSED);
+        transit = new Transit(loop.budget());
+    }
+
+    /** @param isDeclined whether the gateway has not started a session; then the client keeps its deadline */
+    void left(LinkFrame.Left left, boolean isDeclined) {
+        link = null;
+        if (!Objects.requireNonNull(transit).add(left)) {
+            dropWaitingBytes();
+        } else if (isDeclined) {
+            router.addDeclined(this);
+        } else {
+            deadline = loop.now() + left.handover().patience().toNanos();
+            router.add(this);
+        }
+        updateReading();
+    }
+
+    boolean hasTicket() {
+        return transit != null && transit.hasTicket();
+    }
+
+    /** Called regularly while the client waits for a gateway. */
+    void keepWaiting(long now) {
+        if (now - deadline >= 0) {
+            close(Reason.NO_GATEWAY, "no gateway has taken it in time");
+        } else if (transit != null && transit.answersPings(deadline - now) && channel.isWritable()) {
+            ByteBuf answers = transit.answerPings();
+            if (answers.isReadable()) {
+                write(answers);
+            }
+            updateReading();
+        }
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event == ChannelInputShutdownEvent.INSTANCE) {
+            endInput();
+        } else if (event instanceof Fault fault) {
+            loop.meters()
+                    .closed(channel, Reason.TRANSPORT_ERROR, fault.kind().tag() + ": " + LogText.of(fault.detail()));
+            channel.close();
+            endInput();
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable fault) {
+        LOG.atLevel(fault instanceof IOException ? Level.DEBUG : Level.ERROR)
+                .setCause(fault)
+                .log("remote={} connection broken", channel.remoteAddress());
+        closeSocket();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        loop.meters().connections.down();
+        endInput();
+    }
+
+    private void endInput() {
+        if (!inputEnded) {
+            inputEnded = true;
+            send(LinkFrame.Signal.INPUT_ENDED);
+        }
+        if (endHandshake()) {
+            channel.close();
+        }
+    }
+
+    private void abort(Reason reason, String detail) {
+        loop.meters().closed(channel, reason, detail);
+        closeSocket();
+    }
+
+    /** Discards the unwritten bytes. The gateway sees a lost connection. */
+    private void closeSocket() {
+        channel.unsafe().close(channel.voidPromise());
+        endInput();
+    }
+
+    void close(Reason reason, String detail) {
+        loop.meters().closed(channel, reason, detail);
+        close();
+    }
+
+    /** Ends a client that has no stream any longer. */
+    void close() {
+        link = null;
+        inputEnded = true;
+        if (transit != null) {
+            router.remove(this);
+            transit.release();
+            transit = null;
+        }
+        GracefulClose.close(channel, loop.connectTimeout());
+    }
+}

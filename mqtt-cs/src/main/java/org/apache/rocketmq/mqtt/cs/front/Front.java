@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
+import org.apache.rocketmq.mqtt.cs.link.LinkSide;
+import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
+import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
+import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
+import org.apache.rocketmq.mqtt.cs.transport.Transports;
+
+/**
+ * Accepts MQTT clients, and keeps them connected while gateways come and go. One thread calls {@link #start} and {@link
+ * #close}; both block. Owns the threads {@code front-acceptor} and {@code front-loop}, and all connections.
+ */
+public final class Front implements AutoCloseable {
+    /** A stream can exceed its credit by one read. */
+    private static final int MAX_READ_BYTES = 16 << 10;
+
+    private final ConnectSettings settings;
+    private final long bufferBytes;
+    private final FrontMeters meters;
+    private final ConnectionLimiter limiter;
+    private final GatewayAddresses gateways;
+    private final GatewayStates states;
+    private final LinkSide side;
+    private final Transports transports;
+    private final EventLoopGroup acceptor;
+    private final EventLoopGroup workers;
+    private final Map<EventExecutor, Router> routers = new HashMap<>();
+    private final ServerSockets listening = new ServerSockets();
+
+    /** @throws GatewayException FATAL if the address of a gateway or a TLS file is invalid */
+    public Front(FrontSettings settings, Meters meters) {
+        this(settings, meters, Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    Front(FrontSettings front, Meters meters, long bufferBytes) {
+        this.settings = front.clients();
+        this.bufferBytes = bufferBytes;
+        this.meters = new FrontMeters(meters);
+        this.limiter = new ConnectionLimiter(settings, meters, () -> false, TrafficObserver.NONE);
+        this.gateways = new GatewayAddresses(front.gateways());
+        this.states = new GatewayStates(settings.eventLoops());
+        this.side = LinkSide.ofFront(front.security(), meters);
+        this.transports = new Transports(settings.listeners(), settings.maxPacketSize(), meters);
+        this.acceptor = SocketIo.newGroup(1, "front-acceptor");
+        this.workers = SocketIo.newGroup(settings.eventLoops(), "front-loop");
+        meters.gauge("mqtt_front_gateways", states::ready);
+    }
+
+    /**
+     * Binds all listeners, and does not wait for gateways.
+     *
+     * @throws GatewayException FATAL if an address cannot be bound; then the front is closed
+     */
+    public void start() {
+        gateways.start();
+        workers.forEach(loop -> startLoop((EventLoop) loop));
+        ServerBootstrap bootstrap = ServerSockets.bootstrap(acceptor, workers)
+                .childOption(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new AdaptiveRecvByteBufAllocator(64, 2_048, MAX_READ_BYTES).maxMessagesPerRead(4))
+                // after a failed write, the socket may still have packets to read
+                .childOption(ChannelOption.AUTO_CLOSE, false);
+        try {
+            for (Listener each : settings.listeners()) {
+                listening.bind(each, bootstrap.clone().childHandler(new ClientPipeline(transports.of(each), routers)));
+            }
+        } catch (GatewayException e) {
+            close();
+            throw e;
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the timer ends with its event loop
+    private void startLoop(EventLoop executor) {
+        MemoryBudget budget = new MemoryBudget(bufferBytes / settings.eventLoops());
+        FrontLoop loop = new FrontLoop(
+                executor, settings.connectTimeout(), limiter, budget, new TlsHandshakeQueue(executor), meters);
+        Router router = new Router(loop, settings.eventLoops());
+        LinkConnector connector = new LinkConnector(side, router, states);
+        routers.put(executor, router);
+
+        Runnable tick = () -> {
+            gateways.current().forEach(connector::connect);
+            router.tick();
+        };
+        // as a task of its own, an exception is logged and does not cancel the timer
+        executor.scheduleWithFixedDelay(() -> executor.execute(tick), 0, Router.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Address and port of each listener by name, in the order of the settings. */
+    public Map<String, InetSocketAddress> addresses() {
+        return listening.addresses();
+    }
+
+    /** The number of gateways that take connections. Thread-safe. */
+    public int readyGateways() {
+        return states.ready();
+    }
+
+    /** A line for the front and one for each gateway. Thread-safe. */
+    public List<String> status() {
+        String own = "connections=" + meters.connections.value() + " waiting=" + meters.waiting.value();
+        return Stream.concat(Stream.of(own), states.lines(gateways.current()).stream())
+                .toList();
+    }
+
+    /** Closes all clients and links, so the gateways publish the wills. Does nothing if the front is closed already. */
+    @Override
+    public void close() {
+        if (acceptor.isShuttingDown()) {
+            return;
+        }
+        listening.close();
+        gateways.close();
+        transports.close();
+        acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        workers.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        routers.values().forEach(Router::close); // their threads have ended
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import io.netty.channel.Channel;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.EventLog;
+import org.apache.rocketmq.mqtt.cs.Gauge;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The metrics of a front, and the log of the connections that it closes. Thread-safe. */
+final class FrontMeters {
+    /** Why the front closes a connection by itself. */
+    enum Reason {
+        LINK_LOST,
+        NO_GATEWAY,
+        HANDSHAKE_TIMEOUT,
+        TRANSPORT_ERROR,
+        OUT_OF_MEMORY
+    }
+
+    final Gauge connections;
+    final Gauge waiting;
+    final Counter moves;
+    private final EventLog closed;
+
+    FrontMeters(Meters meters) {
+        connections = new Gauge(meters, "mqtt_front_connections");
+        waiting = new Gauge(meters, "mqtt_front_waiting");
+        moves = meters.counter("mqtt_front_moves");
+        closed = new EventLog(LoggerFactory.getLogger(FrontMeters.class), Level.INFO, System::nanoTime)
+                .with(Reason.class, reason -> meters.counter("mqtt_front_closed", "reason", reason));
+    }
+
+    void closed(Channel client, Reason reason, String detail) {
+        closed.add(
+                reason, "remote=" + ConnectionOrigin.of(client).address() + " closed reason=" + reason + " " + detail);
+    }
+}

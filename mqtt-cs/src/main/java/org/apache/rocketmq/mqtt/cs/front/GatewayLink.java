@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.apache.rocketmq.mqtt.cs.link.Availability;
+import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
+import org.apache.rocketmq.mqtt.cs.link.LinkHandler;
+import org.apache.rocketmq.mqtt.cs.link.LinkOutput;
+import org.apache.rocketmq.mqtt.cs.link.LinkSide;
+
+/** The front's end of a link. Owns its streams, and knows which of them are moving. Event loop only. */
+final class GatewayLink extends LinkHandler {
+    private static final long AVOID_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final int SUSPICIOUS_SILENT_SECONDS = 3;
+
+    /** A session that takes longer to leave probably waits for its client, and must not hold up the others. */
+    private static final long SLOW_MOVE_NANOS = Duration.ofMillis(500).toNanos();
+
+    private final Router router;
+    private final GatewayStates.Entry status;
+    private final Map<Integer, ClientHandler> streams = new HashMap<>();
+
+    /** The streams whose tickets the gateway has not resumed yet. */
+    private final Set<Integer> arriving = new HashSet<>();
+
+    /** The streams that were asked to move, with the time of the request. */
+    private final Map<Integer, Long> leaving = new HashMap<>();
+
+    /** The streams to ask next; some may have ended. */
+    private final Queue<Integer> candidates = new ArrayDeque<>();
+
+    private Availability availability = Availability.NOT_READY;
+    private long avoidedUntil;
+    private int lastStream;
+
+    GatewayLink(LinkSide side, Channel channel, Router router, GatewayStates.Entry status) {
+        super(side, channel);
+        this.router = router;
+        this.status = status;
+        this.avoidedUntil = router.loop.now();
+    }
+
+    @Override
+    protected void authenticated() {
+        router.linked(this);
+        status.set(availability);
+    }
+
+    @Override
+    protected void read(int stream, LinkFrame frame) {
+        ClientHandler client = streams.get(stream);
+        if (client != null) {
+            read(stream, client, frame);
+        } else if (frame instanceof LinkFrame.State state) {
+            change(state.availability());
+        }
+    }
+
+    private void read(int stream, ClientHandler client, LinkFrame frame) {
+        if (frame instanceof LinkFrame.Data data) {
+            client.write(data.bytes());
+        } else if (frame instanceof LinkFrame.Credit credit) {
+            client.addCredit(credit.bytes());
+        } else if (frame == LinkFrame.Signal.PAUSE) {
+            client.pause();
+        } else if (frame instanceof LinkFrame.Left left) {
+            boolean isTicketDeclined = arriving.contains(stream);
+            if (isTicketDeclined) {
+                avoidedUntil = router.loop.now() + AVOID_NANOS;
+            }
+            client.left(left, isTicketDeclined || left.handover().ticket().isEmpty());
+            remove(stream);
+        } else if (frame == LinkFrame.Signal.RESUMED && arriving.remove(stream)) {
+            router.loop.meters().moves.increment();
+            router.proceed();
+        } else if (frame == LinkFrame.Signal.STAYS) {
+            leaving.remove(stream);
+        } else if (frame == LinkFrame.Signal.CLOSED) {
+            client.close();
+            remove(stream);
+        }
+    }
+
+    private void change(Availability next) {
+        if (next.isDraining() && !availability.isDraining()) {
+            candidates.clear();
+            candidates.addAll(streams.keySet());
+        }
+        availability = next;
+        status.set(next);
+        proceed();
+    }
+
+    void open(ClientHandler client) {
+        do {
+            lastStream++;
+        } while (lastStream == LinkOutput.NO_STREAM || streams.containsKey(lastStream));
+        streams.put(lastStream, client);
+        status.streams = streams.size();
+        if (client.hasTicket()) {
+            arriving.add(lastStream);
+        }
+        client.open(this, lastStream);
+    }
+
+    void remove(int stream) {
+        streams.remove(stream);
+        arriving.remove(stream);
+        leaving.remove(stream);
+        status.streams = streams.size();
+        proceed();
+    }
+
+    private void proceed() {
+        if (availability.isStopping() && streams.isEmpty()) {
+            close(); // the gateway waits for this
+        }
+        router.proceed();
+    }
+
+    /** Asks sessions to move. Each is asked once before any is asked again, and only once in a drain. */
+    void requestMoves(int most) {
+        if (candidates.isEmpty() && !availability.isDraining()) {
+            candidates.addAll(streams.keySet());
+        }
+        int asked = 0;
+        while (asked < most && !candidates.isEmpty()) {
+            int stream = candidates.remove();
+            if (streams.containsKey(stream)) {
+                asked++;
+                leaving.put(stream, router.loop.now());
+                output().send(
+                                stream,
+                                availability.isDraining() ? LinkFrame.Signal.MOVE : LinkFrame.Signal.MOVE_IF_EASY);
+            }
+        }
+    }
+
+    void forgetSlowMoves(long now) {
+        leaving.values().removeIf(askedAt -> now - askedAt > SLOW_MOVE_NANOS);
+    }
+
+    Availability availability() {
+        return channel.isActive() ? availability : Availability.NOT_READY;
+    }
+
+    /** Whether the gateway is ready, answers, and has not just declined a ticket. */
+    boolean isHealthy() {
+        return availability() == Availability.READY
+                && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
+                && router.loop.now() - avoidedUntil >= 0;
+    }
+
+    int size() {
+        return streams.size();
+    }
+
+    int arriving() {
+        return arriving.size();
+    }
+
+    int leaving() {
+        return leaving.size();
+    }
+
+    @Override
+    protected void ended() {
+        router.unlinked(this);
+        status.remove();
+        streams.values()
+                .forEach(client -> client.close(FrontMeters.Reason.LINK_LOST, "gateway=" + channel.remoteAddress()));
+        streams.clear();
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+
+/** Gives the waiting clients of one event loop to gateways. Owns the queues of these clients. Event loop only. */
+final class Router {
+    static final long TICK_MILLIS = 100;
+    private static final int TICKS_BETWEEN_RETRIES = 3;
+
+    final FrontLoop loop;
+    private final Balancer balancer;
+    private final Set<ClientHandler> withTicket = new LinkedHashSet<>();
+    private final Set<ClientHandler> withoutTicket = new LinkedHashSet<>();
+
+    /** These clients pause before their next attempt. */
+    private final Set<ClientHandler> declined = new LinkedHashSet<>();
+
+    private long ticks;
+    private boolean scheduled;
+
+    Router(FrontLoop loop, int eventLoops) {
+        this.loop = loop;
+        this.balancer = new Balancer(eventLoops);
+    }
+
+    void linked(GatewayLink link) {
+        balancer.add(link);
+    }
+
+    void unlinked(GatewayLink link) {
+        balancer.remove(link);
+    }
+
+    void add(ClientHandler client) {
+        loop.meters().waiting.up();
+        enqueue(client);
+        proceed();
+    }
+
+    void addDeclined(ClientHandler client) {
+        loop.meters().waiting.up();
+        declined.add(client);
+    }
+
+    private void enqueue(ClientHandler client) {
+        (client.hasTicket() ? withTicket : withoutTicket).add(client);
+    }
+
+    void remove(ClientHandler client) {
+        if (withTicket.remove(client) || withoutTicket.remove(client) || declined.remove(client)) {
+            loop.meters().waiting.down();
+        }
+    }
+
+    /** Opens and moves the streams that can, after the current reads of the event loop. */
+    void proceed() {
+        if (!scheduled) {
+            scheduled = true;
+            PortCall.execute(loop.executor(), this::route);
+        }
+    }
+
+    private void route() {
+        scheduled = false;
+        open(withTicket);
+        if (withTicket.isEmpty()) {
+            open(withoutTicket);
+        }
+        balancer.drain(withTicket.size() + declined.size());
+    }
+
+    private void open(Set<ClientHandler> queue) {
+        while (!queue.isEmpty()) {
+            ClientHandler first = queue.iterator().next();
+            GatewayLink link = balancer.choose(first.hasTicket());
+            if (link == null) {
+                return;
+            }
+            remove(first);
+            link.open(first);
+        }
+    }
+
+    void tick() {
+        long now = loop.now();
+        waiting().forEach(client -> client.keepWaiting(now));
+        if (++ticks % TICKS_BETWEEN_RETRIES == 0) {
+            declined.forEach(this::enqueue);
+            declined.clear();
+        }
+        balancer.forgetSlowMoves(now);
+        route();
+        if (withTicket.isEmpty()) {
+            balancer.rebalance();
+        }
+    }
+
+    private List<ClientHandler> waiting() {
+        return Stream.of(withTicket, withoutTicket, declined)
+                .flatMap(Set::stream)
+                .toList();
+    }
+
+    void close() {
+        waiting().forEach(ClientHandler::close);
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.link;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.peer.PendingPeers;
+import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
+
+/**
+ * Accepts fronts at a gateway. Owns the listening socket and the links. One thread binds and closes it; the acceptor
+ * thread runs the handler.
+ */
+public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
+    private final LinkSide side;
+    private final StreamAcceptor gateway;
+    private final List<EventLoop> loops = new ArrayList<>();
+    private final MemoryBudget budget = new MemoryBudget(Runtime.getRuntime().maxMemory() / 8);
+    private final PendingPeers pending;
+    private final ServerSockets listening = new ServerSockets();
+    private final ChannelGroup all = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ChannelGroup authenticated = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+
+    /** @throws GatewayException FATAL if a TLS file is invalid */
+    public LinkAcceptor(LinkSecurity security, StreamAcceptor gateway, EventLoopGroup workers, Meters meters) {
+        this.side = LinkSide.ofGateway(security, meters);
+        this.gateway = gateway;
+        this.pending = new PendingPeers(address -> side.failed(LinkFailure.CROWDED, address, "link closed"));
+        workers.forEach(loop -> loops.add((EventLoop) loop));
+    }
+
+    /** @throws GatewayException FATAL if the address cannot be bound */
+    public InetSocketAddress bind(InetSocketAddress address, EventLoopGroup acceptor) {
+        ServerBootstrap bootstrap = ServerSockets.bootstrap(acceptor, acceptor)
+                .handler(this)
+                .childHandler(
+                        new ChannelInboundHandlerAdapter()); // Netty requires one, but channelRead passes nothing on
+        return listening.bind(Listener.tcp("fronts", address.getHostString(), address.getPort()), bootstrap);
+    }
+
+    public void stopListening() {
+        listening.close();
+    }
+
+    /** A link carries many clients, so it gets the event loop with the fewest links, not just the next one. */
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed registration closes the channel
+    public void channelRead(ChannelHandlerContext ctx, Object accepted) {
+        Channel link = (Channel) accepted;
+        Runnable endPending = () -> PortCall.execute(ctx.executor(), () -> pending.remove(link));
+        side.setUp(link, new FrontLink(side, link, gateway, budget, () -> {
+            authenticated.add(link);
+            endPending.run();
+        }));
+        Collections.min(loops, Comparator.comparingLong(this::linksOf)).register(link);
+        all.add(link);
+        pending.add(link);
+        link.closeFuture().addListener(closed -> endPending.run());
+    }
+
+    private long linksOf(EventLoop loop) {
+        return all.stream().filter(link -> link.eventLoop().equals(loop)).count();
+    }
+
+    /**
+     * Waits until the fronts of a stopping gateway have closed their links, which shows that they have all tickets and
+     * bytes. Closes the remaining links after the time-out.
+     */
+    public void close(Duration timeout) {
+        authenticated.newCloseFuture().awaitUninterruptibly(timeout.toMillis());
+        all.close().awaitUninterruptibly();
+    }
+}

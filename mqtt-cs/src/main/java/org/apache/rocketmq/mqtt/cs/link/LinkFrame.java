@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The type and fields of a frame; {@code docs/link.md} has the format. Fronts outlive releases of the gateway, so a
+ * release may only add types, and fields at the end of a frame.
+ */
+public sealed interface LinkFrame {
+    int VERSION = 1;
+
+    /** Bytes that a stream may send before it needs a {@link Credit}. */
+    int WINDOW = 64 << 10;
+
+    void write(ByteBuf out);
+
+    /** Returns null for an unknown type, and leaves unknown fields unread. */
+    static @Nullable LinkFrame read(ByteBuf in) {
+        int type = in.readUnsignedByte();
+        return switch (type) {
+            case Hello.TYPE -> new Hello(in.readInt(), readPayload(in));
+            case Proof.TYPE -> new Proof(readPayload(in));
+            case State.TYPE -> new State(Availability.of(in.readUnsignedByte()));
+            case Open.TYPE ->
+                new Open(Source.read(in), readHandover(in), in.readInt(), in.readBoolean(), readBytes(in));
+            case Data.TYPE -> new Data(in);
+            case Credit.TYPE -> new Credit(in.readInt());
+            case Left.TYPE -> new Left(readHandover(in), readBytes(in));
+            default -> Signal.BY_TYPE.get(type);
+        };
+    }
+
+    record Hello(int version, Payload nonce) implements LinkFrame {
+        static final int TYPE = 1;
+
+        @Override
+        public void write(ByteBuf out) {
+            writePayload(out.writeByte(TYPE).writeInt(version), nonce);
+        }
+    }
+
+    record Proof(Payload hmac) implements LinkFrame {
+        static final int TYPE = 2;
+
+        @Override
+        public void write(ByteBuf out) {
+            writePayload(out.writeByte(TYPE), hmac);
+        }
+    }
+
+    record State(Availability availability) implements LinkFrame {
+        static final int TYPE = 3;
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(TYPE).writeByte(availability.code);
+        }
+    }
+
+    /**
+     * @param handover has an empty ticket for a new connection
+     * @param credit the window without the bytes that still wait for the client; may be negative
+     */
+    record Open(Source source, Handover handover, int credit, boolean inputEnded, ByteBuf unread) implements LinkFrame {
+        static final int TYPE = 4;
+
+        @Override
+        public void write(ByteBuf out) {
+            source.write(out.writeByte(TYPE));
+            writeHandover(out, handover);
+            writeBytes(out.writeInt(credit).writeBoolean(inputEnded), unread);
+        }
+    }
+
+    record Data(ByteBuf bytes) implements LinkFrame {
+        static final int TYPE = 5;
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(TYPE).writeBytes(bytes);
+        }
+    }
+
+    record Credit(int bytes) implements LinkFrame {
+        static final int TYPE = 6;
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(TYPE).writeInt(bytes);
+        }
+    }
+
+    /** Answers {@link Signal#PAUSED}, and ends the stream. */
+    record Left(Handover handover, ByteBuf unread) implements LinkFrame {
+        static final int TYPE = 7;
+
+        @Override
+        public void write(ByteBuf out) {
+            writeHandover(out.writeByte(TYPE), handover);
+            writeBytes(out, unread);
+        }
+    }
+
+    /** The frames without fields. */
+    enum Signal implements LinkFrame {
+        HEARTBEAT(8),
+        // from the front
+        INPUT_ENDED(9),
+        MOVE_IF_EASY(10),
+        MOVE(11),
+        PAUSED(12),
+        // from the gateway
+        PAUSE(13),
+        STAYS(14),
+        RESUMED(15),
+        CLOSED(16);
+
+        private static final Map<Integer, Signal> BY_TYPE =
+                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(each -> each.type, each -> each));
+
+        private final int type;
+
+        Signal(int type) {
+            this.type = type;
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(type);
+        }
+    }
+
+    /**
+     * Where a connection comes from.
+     *
+     * @param port of the front's listener
+     * @param certificate in DER; empty if the client has none
+     */
+    record Source(int port, String address, Payload certificate) {
+        public static Source of(int port, ConnectionOrigin origin) {
+            X509Certificate shown = origin.certificate();
+            try {
+                return new Source(
+                        port, origin.address(), shown == null ? Payload.EMPTY : Payload.of(shown.getEncoded()));
+            } catch (CertificateEncodingException e) {
+                throw new IllegalStateException("a verified certificate has no encoding", e);
+            }
+        }
+
+        ConnectionOrigin origin() throws CertificateException {
+            if (certificate.isEmpty()) {
+                return new ConnectionOrigin(address, null);
+            }
+            InputStream der = new ByteArrayInputStream(certificate.bytes());
+            return new ConnectionOrigin(address, (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(der));
+        }
+
+        private static Source read(ByteBuf in) {
+            return new Source(in.readInt(), readPayload(in).utf8(), readPayload(in));
+        }
+
+        private void write(ByteBuf out) {
+            writePayload(out.writeInt(port), Payload.ofUtf8(address));
+            writePayload(out, certificate);
+        }
+    }
+
+    private static Handover readHandover(ByteBuf in) {
+        return new Handover(readPayload(in), Duration.ofMillis(in.readLong()));
+    }
+
+    private static void writeHandover(ByteBuf out, Handover handover) {
+        writePayload(out, handover.ticket());
+        out.writeLong(handover.patience().toMillis());
+    }
+
+    private static Payload readPayload(ByteBuf in) {
+        return Payload.of(ByteBufUtil.getBytes(readBytes(in)));
+    }
+
+    private static void writePayload(ByteBuf out, Payload payload) {
+        out.writeInt(payload.size()).writeBytes(payload.bytes());
+    }
+
+    private static ByteBuf readBytes(ByteBuf in) {
+        return in.readSlice(in.readInt());
+    }
+
+    private static void writeBytes(ByteBuf out, ByteBuf bytes) {
+        out.writeInt(bytes.readableBytes()).writeBytes(bytes);
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.link;
+
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import java.security.SecureRandom;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.cs.EventLog;
+import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
+import org.apache.rocketmq.mqtt.cs.peer.PeerTls;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** What all links of a front, or of a gateway, share. Thread-safe. */
+public final class LinkSide {
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
+    private final boolean isFront;
+    private final String secret;
+    private final @Nullable PeerTls tls;
+    private final SecureRandom random = new SecureRandom();
+    private final EventLog failures;
+
+    private LinkSide(boolean isFront, LinkSecurity security, Meters meters) {
+        this.isFront = isFront;
+        this.secret = security.secret();
+        this.tls = security.tls() == null ? null : new PeerTls(security.tls());
+        this.failures = new EventLog(LoggerFactory.getLogger(LinkSide.class), Level.WARN, System::nanoTime)
+                .with(LinkFailure.class, reason -> meters.counter("mqtt_link_failures", "reason", reason));
+    }
+
+    public static LinkSide ofFront(LinkSecurity security, Meters meters) {
+        return new LinkSide(true, security, meters);
+    }
+
+    static LinkSide ofGateway(LinkSecurity security, Meters meters) {
+        return new LinkSide(false, security, meters);
+    }
+
+    /** Sets up the channel of a link before it becomes active. */
+    public void setUp(Channel channel, ChannelHandler link) {
+        channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(WATER_MARK);
+        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
+        if (tls != null) {
+            channel.pipeline().addLast(tls.newHandler(channel, isFront));
+        }
+        channel.pipeline().addLast(link);
+    }
+
+    LinkHandshake newHandshake(Channel channel, LinkOutput output) {
+        return new LinkHandshake(isFront, secret, PeerHandshake.nonce(random), channel, output);
+    }
+
+    void failed(LinkFailure reason, Object remote, String detail) {
+        failures.add(reason, (isFront ? "gateway=" : "front=") + remote + " reason=" + reason + " " + detail);
+    }
+}

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.link;
+
+import io.netty.channel.Channel;
+
+/** The gateway, as its links see it. Called on their event loops. */
+public interface StreamAcceptor {
+    Availability availability();
+
+    /** Adds the handlers to the channel of a new connection, or closes it. */
+    void acceptNew(Channel stream);
+
+    /** Adds the handlers to a channel that has a ticket. Returns false to give it back to the front. */
+    boolean acceptMoved(Channel stream);
+}
