@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 
 /** A socket that sends and receives bytes. */
-final class RawClient implements Closeable {
+public final class RawClient implements Closeable {
 
     private static final int PATIENCE_MILLIS = 20_000;
 
@@ -26,12 +26,12 @@ final class RawClient implements Closeable {
     private final OutputStream out;
     private final DataInputStream in;
 
-    RawClient(InetSocketAddress server) throws IOException {
+    public RawClient(InetSocketAddress server) throws IOException {
         this(server, 0);
     }
 
     /** @param receiveBuffer size in bytes; 0: the default of the system */
-    RawClient(InetSocketAddress server, int receiveBuffer) throws IOException {
+    public RawClient(InetSocketAddress server, int receiveBuffer) throws IOException {
         this(connected(new Socket(), server, receiveBuffer));
     }
 
@@ -96,13 +96,13 @@ final class RawClient implements Closeable {
         return client;
     }
 
-    void send(byte[]... packets) throws IOException {
+    public void send(byte[]... packets) throws IOException {
         out.write(Bytes.joined(packets));
         out.flush();
     }
 
     /** Reads this number of bytes and returns them in hexadecimal. */
-    String receive(int count) throws IOException {
+    public String receive(int count) throws IOException {
         return HexFormat.of().formatHex(in.readNBytes(count));
     }
 
@@ -110,14 +110,14 @@ final class RawClient implements Closeable {
         return in.readUnsignedByte();
     }
 
-    byte[] receiveBytes(int count) throws IOException {
+    public byte[] receiveBytes(int count) throws IOException {
         byte[] bytes = new byte[count];
         in.readFully(bytes);
         return bytes;
     }
 
     /** Reads until the connection is closed. */
-    String receiveText() throws IOException {
+    public String receiveText() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     }
 
@@ -148,7 +148,7 @@ final class RawClient implements Closeable {
     }
 
     /** Whether the gateway closes the connection without sending anything. */
-    boolean isClosed() throws IOException {
+    public boolean isClosed() throws IOException {
         try {
             return in.read() < 0;
         } catch (SocketException reset) {
@@ -156,13 +156,13 @@ final class RawClient implements Closeable {
         }
     }
 
-    void reset() throws IOException {
+    public void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();
     }
 
     /** Shuts down the output; with TLS, by close_notify. */
-    void shutDownOutput() throws IOException {
+    public void shutDownOutput() throws IOException {
         socket.shutdownOutput();
     }
 

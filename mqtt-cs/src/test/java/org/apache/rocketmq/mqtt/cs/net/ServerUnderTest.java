@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
 /** A server on free local ports, with the other modules in memory. Nothing may remain when it is closed. */
 final class ServerUnderTest implements Closeable {
@@ -51,6 +53,14 @@ final class ServerUnderTest implements Closeable {
 
     InetSocketAddress address(String listener) {
         return Objects.requireNonNull(server.addresses().get(listener), listener);
+    }
+
+    InetSocketAddress acceptFronts(LinkSecurity security) {
+        return server.acceptFronts(new InetSocketAddress("127.0.0.1", 0), security, () -> true);
+    }
+
+    void drainWhile(BooleanSupplier isWanted) {
+        server.clients().drain(isWanted);
     }
 
     <T extends Closeable> T with(T client) {

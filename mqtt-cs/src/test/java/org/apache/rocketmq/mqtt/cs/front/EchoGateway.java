@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import java.io.Closeable;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.apache.rocketmq.mqtt.cs.MoveRequest;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.link.Availability;
+import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.link.StreamAcceptor;
+
+/** The gateway side of links, with sessions that return their bytes. */
+@SuppressWarnings("FutureReturnValueIgnored")
+final class EchoGateway implements StreamAcceptor, Closeable {
+    final CountingMeters meters = new CountingMeters();
+    final List<Channel> streams = new CopyOnWriteArrayList<>();
+    final AtomicInteger tickets = new AtomicInteger();
+    final AtomicInteger moveRequests = new AtomicInteger();
+    final AtomicInteger inputEnds = new AtomicInteger();
+    final AtomicLong bytesRead = new AtomicLong();
+    final InetSocketAddress address;
+
+    volatile Availability availability = Availability.READY;
+    volatile Duration patience = Duration.ofMinutes(1);
+    volatile boolean declines;
+    volatile boolean resumes = true;
+    volatile boolean followsRequests = true;
+
+    /** A session moves by itself after this many bytes. */
+    volatile int bytesPerSession = Integer.MAX_VALUE;
+
+    private final EventLoopGroup loop = SocketIo.newGroup(1, "echo");
+    private final LinkAcceptor links;
+
+    EchoGateway(LinkSecurity security, int port) {
+        links = new LinkAcceptor(security, this, loop, meters);
+        address = links.bind(new InetSocketAddress("127.0.0.1", port), loop);
+    }
+
+    @Override
+    public Availability availability() {
+        return availability;
+    }
+
+    @Override
+    public void acceptNew(Channel stream) {
+        streams.add(stream);
+        stream.closeFuture().addListener(closed -> streams.remove(stream));
+        stream.pipeline().addLast(new Session());
+    }
+
+    @Override
+    public boolean acceptMoved(Channel stream) {
+        FrontConnection connection = (FrontConnection) stream;
+        assertThat(Objects.requireNonNull(connection.takeHandover()).ticket().utf8())
+                .isEqualTo("ticket");
+        tickets.incrementAndGet();
+        if (declines) {
+            return false;
+        }
+        acceptNew(stream);
+        if (resumes) {
+            connection.resumed();
+        } else {
+            stream.config().setAutoRead(false);
+        }
+        return true;
+    }
+
+    void run(Runnable task) {
+        loop.submit(task).syncUninterruptibly();
+    }
+
+    void stop() {
+        links.stopListening();
+        availability = Availability.STOPPING;
+        links.close(Duration.ofMinutes(1));
+    }
+
+    /** Ends as in a crash. */
+    @Override
+    public void close() {
+        loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+
+    private final class Session extends ChannelInboundHandlerAdapter {
+        private int bytesLeft = bytesPerSession;
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object message) {
+            ByteBuf bytes = (ByteBuf) message;
+            int length = Math.min(bytesLeft, bytes.readableBytes());
+            bytesLeft -= length;
+            bytesRead.addAndGet(length);
+            ctx.writeAndFlush(bytes.readRetainedSlice(length));
+            if (bytesLeft == 0) {
+                handOver(ctx, bytes);
+            } else {
+                bytes.release();
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event == ChannelInputShutdownEvent.INSTANCE) {
+                inputEnds.incrementAndGet();
+                ctx.close();
+            } else if (event instanceof MoveRequest) {
+                moveRequests.incrementAndGet();
+                if (followsRequests) {
+                    handOver(ctx, Unpooled.EMPTY_BUFFER);
+                }
+            }
+        }
+
+        private void handOver(ChannelHandlerContext ctx, ByteBuf unread) {
+            ((FrontConnection) ctx.channel()).handOver(new Handover(Payload.ofUtf8("ticket"), patience), unread);
+        }
+    }
+}

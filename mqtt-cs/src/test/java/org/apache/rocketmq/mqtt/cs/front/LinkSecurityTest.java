@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.net.RawClient;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which links a front and a gateway accept. */
+final class LinkSecurityTest extends FrontTestBase {
+    private static long failures(CountingMeters side, String reason) {
+        return side.count("mqtt_link_failures", "reason", reason);
+    }
+
+    @Test
+    void bothSidesReportAnotherSecret() {
+        EchoGateway gateway = with(new EchoGateway(new LinkSecurity("another secret", null), 0));
+
+        Front front = front(gateway);
+
+        until(() -> failures(meters, "secret") > 0 && failures(gateway.meters, "secret") > 0);
+        assertThat(front.readyGateways()).isZero();
+        assertThat(front.status())
+                .containsExactly(
+                        "connections=0 waiting=0",
+                        "gateway=127.0.0.1:" + gateway.address.getPort() + " state=unreachable connections=0");
+    }
+
+    @Test
+    void acceptsOnlyCertificatesOfItsAuthority(@TempDir Path folder) throws Exception {
+        TestAuthority own = TestAuthority.in(folder, "own");
+        TestAuthority other = TestAuthority.in(folder.resolve("other"), "other");
+        EchoGateway trusted = with(new EchoGateway(new LinkSecurity("secret", own.issue("gateway")), 0));
+        EchoGateway foreign = with(new EchoGateway(new LinkSecurity("secret", other.issue("gateway")), 0));
+
+        Front front = front(
+                new LinkSecurity("secret", own.issue("front")),
+                List.of(trusted.address.getPort(), foreign.address.getPort()));
+
+        assertEcho(client(front));
+        until(() -> failures(meters, "tls") > 0);
+        assertThat(front.readyGateways()).isEqualTo(1);
+        assertThat(trusted.streams).hasSize(1);
+    }
+
+    /** A CONNECT, an empty frame, and data before the handshake. */
+    @ParameterizedTest
+    @ValueSource(strings = {"100c00044d5154540402003c0000", "00000000", "00000006000000010500"})
+    void closesALinkThatDoesNotBeginWithTheHandshake(String bytes) throws Exception {
+        EchoGateway gateway = gateway();
+        RawClient stranger = with(new RawClient(gateway.address));
+
+        stranger.send(HexFormat.of().parseHex(bytes));
+
+        assertThat(stranger.isClosed()).isTrue();
+        assertThat(failures(gateway.meters, "protocol")).isEqualTo(1);
+    }
+}

@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
+import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
+import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.TlsSettings;
+import org.apache.rocketmq.mqtt.cs.front.Front;
+import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An MQTT server without listeners of its own, behind a front. */
+final class ServerBehindFrontTest {
+    private static final LinkSecurity SECRET = new LinkSecurity("a secret of the fronts", null);
+    private static final Listener TCP = Listener.tcp("mqtt", "127.0.0.1", 0);
+
+    private final CountingMeters meters = new CountingMeters();
+
+    private Front front(ServerUnderTest server, Listener listener) {
+        ConnectSettings.Builder settings = ConnectSettings.builder();
+        settings.eventLoops = 2;
+        settings.listeners = List.of(listener);
+        List<String> gateways =
+                List.of("127.0.0.1:" + server.acceptFronts(SECRET).getPort());
+        Front front = new Front(new FrontSettings(settings.build(), gateways, SECRET), meters);
+        front.start();
+        return front;
+    }
+
+    private static InetSocketAddress addressOf(Front front) {
+        return front.addresses().values().iterator().next();
+    }
+
+    @Test
+    void deliversLargeMessagesAndWills() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP)) {
+            RawClient subscriber = server.with(RawClient.connected(addressOf(front), "subscriber"));
+            subscriber.subscribe("t/a", 0);
+            RawClient publisher = server.with(new RawClient(addressOf(front)));
+            String large = "x".repeat(500_000);
+
+            publisher.send(Bytes.connectWithWill("publisher", "t/a", "gone"), Bytes.publish("t/a", large));
+            publisher.shutDownOutput();
+
+            assertThat(publisher.receive(5)).isEqualTo("20020000");
+            assertThat(subscriber.receivePublish()).isEqualTo(large);
+            assertThat(subscriber.receivePublish()).isEqualTo("gone");
+        }
+    }
+
+    @Test
+    void getsTheOriginThroughProxyProtocolTlsAndWebSocket(@TempDir Path folder) throws Exception {
+        TestAuthority authority = TestAuthority.in(folder, "root");
+        TlsFiles files = authority.server("front").write(folder, "front");
+        TlsSettings tls = new TlsSettings(
+                files.certificate(),
+                files.key(),
+                new TlsSettings.Clients(authority.file(), true, null),
+                TlsSettings.PROTOCOLS,
+                TlsSettings.CIPHERS,
+                TlsSettings.Library.AUTO,
+                Duration.ZERO);
+        Listener listener = TCP.with(tls).withWebSocket("/mqtt").withBalancers(List.of(Network.parse("127.0.0.0/8")));
+        TestIdentity device = authority.client("device");
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, listener)) {
+            RawClient plain = server.with(new RawClient(addressOf(front)));
+            plain.send(Bytes.utf8("PROXY TCP4 192.0.2.7 192.0.2.1 4000 443\r\n"));
+            RawWebSocket client = new RawWebSocket(plain.encrypt(addressOf(front), authority.trusting(device)));
+
+            client.send(Bytes.connect("c"), Bytes.disconnect());
+
+            assertThat(client.receive(4)).isEqualTo("20020000");
+            client.expectClose(1000);
+            assertThat(server.seen.get(0).remoteAddress()).isEqualTo("192.0.2.7");
+            assertThat(server.seen.get(0).certificate()).isEqualTo(device.certificate());
+        }
+    }
+
+    @Test
+    void aSessionOutlastsADrain() throws Exception {
+        ConnectSettings.Builder settings = ConnectSettings.builder();
+        settings.maxConnections = 1;
+        try (ServerUnderTest server = new ServerUnderTest(settings);
+                Front front = front(server, TCP)) {
+            RawClient client = server.with(RawClient.connected(addressOf(front), "c"));
+            client.subscribe("t/a", 0);
+            AtomicBoolean draining = new AtomicBoolean(true);
+            server.drainWhile(draining::get);
+            await().until(() -> meters.gauge("mqtt_front_waiting") == 1);
+
+            client.send(Bytes.publish("t/a", "kept"));
+            client.ping();
+            draining.set(false);
+
+            assertThat(client.receivePublish()).isEqualTo("kept");
+            client.send(Bytes.disconnect());
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aNewClientWaitsForTheEndOfADrain() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP)) {
+            await().until(() -> front.readyGateways() == 1);
+            AtomicBoolean draining = new AtomicBoolean(true);
+            server.drainWhile(draining::get);
+
+            RawClient client = server.with(new RawClient(addressOf(front)));
+            client.send(Bytes.connect("c"));
+            await().until(() -> front.readyGateways() == 0 && meters.gauge("mqtt_front_waiting") == 1);
+            draining.set(false);
+
+            assertThat(client.receive(4)).isEqualTo("20020000");
+        }
+    }
+}
