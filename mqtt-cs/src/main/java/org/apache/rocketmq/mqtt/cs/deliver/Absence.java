@@ -37,14 +37,14 @@ public final class Absence {
     }
 
     /** The absence before a connection that has moved to this gateway. It has ended already. */
-    public Absence(LightQueues queues, SessionOwner owner, DeliveryMemory memory) {
+    public Absence(LightQueues queues, SessionOwner owner, DeliveryMemory.AbsenceEnd memory) {
         this(queues, owner);
-        this.end = memory.absence().end();
-        this.latestEnd = memory.absence().latestEnd();
-        this.endMillis = memory.absence().millis();
+        this.end = memory.end();
+        this.latestEnd = memory.latestEnd();
+        this.endMillis = memory.millis();
     }
 
-    DeliveryMemory.AbsenceEnd memory() {
+    public DeliveryMemory.AbsenceEnd memory() {
         return new DeliveryMemory.AbsenceEnd(end, latestEnd, endMillis);
     }
 

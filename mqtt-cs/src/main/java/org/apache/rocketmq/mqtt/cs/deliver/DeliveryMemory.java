@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param lists by the name of their queue; only of subscriptions that have read retained messages
  */
 public record DeliveryMemory(
-        AbsenceEnd absence, PacketIds packetIds, Retries retries, Map<String, RetainedLists> lists) {
+        AbsenceEnd absence,
+        PacketIds packetIds,
+        Retries retries,
+        Map<String, RetainedLists> lists,
+        List<GroupMove> groups) {
     private static final Codec<List<Integer>> IDS = Codec.U16.list();
     private static final Codec<StartPoint> POINT =
             Codec.map(Codec.TEXT, Codec.I64).as(StartPoint::new, StartPoint::marks);
@@ -26,9 +30,11 @@ public record DeliveryMemory(
     private static final Codec<List<Revision>> REVISIONS =
             Codec.record(Revision.class, TOPIC, Codec.NUMBER).list();
 
+    public static final Codec<AbsenceEnd> ABSENCE = Codec.record(AbsenceEnd.class, POINT, POINT, Codec.NUMBER);
+
     public static final Codec<DeliveryMemory> CODEC = Codec.record(
             DeliveryMemory.class,
-            Codec.record(AbsenceEnd.class, POINT, POINT, Codec.NUMBER),
+            ABSENCE,
             Codec.record(PacketIds.class, Codec.U16, IDS, IDS, IDS, Codec.map(Codec.U16, FINGERPRINT)),
             Codec.record(Retries.class, FINGERPRINT.list(), FINGERPRINT.list()),
             Codec.map(
@@ -44,11 +50,12 @@ public record DeliveryMemory(
                                             Codec.FLAG)
                                     .list(),
                             REVISIONS,
-                            REVISIONS)));
+                            REVISIONS)),
+            GroupMove.FORMAT.list());
 
     /** See {@link Absence}. A move is none, but the client may not have caught up with its last one. */
-    record AbsenceEnd(StartPoint end, StartPoint latestEnd, long millis) {
-        static final AbsenceEnd NONE = new AbsenceEnd(StartPoint.EARLIEST, StartPoint.EARLIEST, 0);
+    public record AbsenceEnd(StartPoint end, StartPoint latestEnd, long millis) {
+        public static final AbsenceEnd NONE = new AbsenceEnd(StartPoint.EARLIEST, StartPoint.EARLIEST, 0);
     }
 
     /**

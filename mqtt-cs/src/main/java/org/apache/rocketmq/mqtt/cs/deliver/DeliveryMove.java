@@ -27,9 +27,9 @@ public record DeliveryMove(SessionDelivery delivery) {
         delivery.shared.proceed();
     }
 
-    /** Whether groups would give messages to other members that this client may still acknowledge. */
+    /** Whether groups would give messages of this client to other members. */
     public boolean owesGroups() {
-        return !delivery.shared.unacknowledged().isEmpty();
+        return delivery.shared.wouldGiveBack();
     }
 
     /** Whether the client has messages of groups that cannot move with it. */
@@ -80,13 +80,19 @@ public record DeliveryMove(SessionDelivery delivery) {
                 absence,
                 delivery.window.memoryOfIds(delivery.shared.unacknowledged()),
                 delivery.window.memoryOfRetries(),
-                lists);
+                lists,
+                delivery.shared.departures());
     }
 
     /** The session is parked, and will be closed. */
     public void leave(Duration patience) {
         delivery.context.receipts.forgetAll();
         delivery.shared.moves(patience);
+    }
+
+    /** To be called before the subscriptions are resumed. */
+    public void rejoinGroups(DeliveryMemory memory) {
+        delivery.shared.arrived(memory.groups());
     }
 
     /** To be called when the subscriptions are resumed. */

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.jspecify.annotations.Nullable;
 
 /** A client that gets a share of a group's messages, connected to this node or another one. Safe for any thread. */
 public interface GroupMember {
@@ -18,6 +19,22 @@ public interface GroupMember {
 
     /** Delivers messages in this order. Each gets one answer through {@link SharedGroup}, or the member leaves. */
     void take(List<GroupMessage> messages);
+
+    /** Follows the last messages that a shared subscription is given before its {@link SharedGroup#stop}. */
+    default void stopped() {}
+
+    /** Whether the member takes no messages before {@link SharedGroup#start}. Asked on the thread that joins. */
+    default boolean joinsStopped() {
+        return false;
+    }
+
+    /** What the member brings from a move; null if it is new. Asked on the thread that joins. */
+    default SharedGroup.@Nullable Kept arrival() {
+        return null;
+    }
+
+    /** Another gateway may hold the group next, and must be told what the member {@linkplain SharedGroup#keeps keeps}. */
+    default void holderLost() {}
 
     /** Whether the member must be the only consumer of its named queue. */
     default boolean isExclusive() {

@@ -259,6 +259,7 @@ final class Inflight {
         ids.overdue().stream().map(this::get).filter(Objects::nonNull).forEach(this::markOverdue);
         moved.putAll(ids.moved());
         givenBack = ids.givenBack().isEmpty() ? givenBack : new HashSet<>(ids.givenBack());
+        givenBack.removeIf(packetId -> get(packetId) != null); // their shared subscriptions have brought them along
         lastId = ids.last();
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -72,8 +73,8 @@ final class Omissions {
     }
 
     /** The receiver, a member of a group, does not take a message of the group. */
-    void reportForGroup(GroupMessage message, OmittedMessages omitted) {
-        tracer.omitted(message.group().client(), omitted);
+    void reportForGroup(ClientId group, OmittedMessages omitted) {
+        tracer.omitted(group, omitted);
     }
 
     /** A message leaves the in-flight window without an acknowledgement. */

@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.Duration;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+
 /** A group of clients with a shared subscription, as its members see it. Safe for any thread. */
 public interface SharedGroup {
 
     /** The client has acknowledged a message, or its session is responsible for it now. */
-    void done(GroupMember member, GroupMessage message);
+    void done(GroupMember member, Delivery.Queued message);
 
     /** Another member must get the message. */
-    void returned(GroupMember member, GroupMessage message, Reason reason);
+    void returned(GroupMember member, Delivery.Queued message, Reason reason);
 
-    /** The member takes no further messages, but still answers those that it has. */
+    /** The member takes no further messages, but still answers those that it has. See {@link GroupMember#stopped}. */
     void stop(GroupMember member);
 
     /** The member takes messages again after {@link #stop}. */
@@ -22,6 +26,21 @@ public interface SharedGroup {
      * @param hasUnknownResult whether the store may have moved messages of QoS 2 to the member's session
      */
     void leave(GroupMember member, boolean hasUnknownResult);
+
+    /** Like {@link #leave}, for a member that joins again at some gateway within a time. */
+    void moves(GroupMember member, Kept kept, Duration patience, boolean hasUnknownResult);
+
+    /** The member has these messages from before its move, or from the gateway that held the group before. */
+    void keeps(GroupMember member, Kept kept);
+
+    /**
+     * The messages that a member has not answered.
+     *
+     * @param move see {@link GroupMove#id}; {@link #NO_MOVE} if the member stays where it is
+     */
+    record Kept(long move, List<Delivery.Queued> messages) {
+        public static final long NO_MOVE = 0;
+    }
 
     enum Reason {
         /** The message is larger than the client accepts. Other members may accept it. */

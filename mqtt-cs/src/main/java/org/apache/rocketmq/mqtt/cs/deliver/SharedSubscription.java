@@ -1,20 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.rocketmq.mqtt.common.internal.GroupIds;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +44,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     private final SharedGroup group;
     private final ArrayDeque<GroupMessage> waiting = new ArrayDeque<>();
     /** Messages of QoS 1 by packet id. */
-    private final Map<Integer, GroupMessage> unacknowledged = new HashMap<>();
+    private final Map<Integer, Delivery.Queued> unacknowledged = new LinkedHashMap<>();
     /** How many messages of QoS 2 the session store is moving to this session. */
     private int moving;
 
@@ -48,6 +60,14 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** Whether the group gives no messages because the connection is about to move. */
     private boolean paused;
+    /** Whether the group has given its last messages before the pause. */
+    private boolean hasLastMessages;
+
+    /** Messages from before a move that are being read. The waiting ones follow them. */
+    private List<GroupMove.Unsent> unread = List.of();
+
+    private SharedGroup.@Nullable Kept arrival;
+    private @Nullable GroupMove departure;
 
     private boolean awaitsConfirmation;
     private boolean stopped;
@@ -70,6 +90,14 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     public ClientId client() {
         return context.receiver.id();
+    }
+
+    TopicFilter filter() {
+        return wanted.filter();
+    }
+
+    private ClientId groupId() {
+        return Objects.requireNonNull(GroupIds.of(filter()));
     }
 
     @Override
@@ -111,8 +139,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     private void taken(List<GroupMessage> messages) {
-        if (stopped && !closed) {
-            messages.forEach(message -> group.returned(this, message, Reason.UNSENT));
+        if ((stopped || departure != null) && !closed) {
+            messages.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
         } else if (!closed) { // otherwise the group knows that the member has left
             if (removal == null) {
                 ready(messages);
@@ -146,7 +174,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     private void refused(List<GroupMessage> messages) {
         if (!closed) {
-            messages.forEach(message -> group.returned(this, message, Reason.UNSENT));
+            messages.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
             leaveIfIdle();
         }
     }
@@ -155,7 +183,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     int deliver(int max) {
         stopReason = StopReason.IDLE;
         int delivered = 0;
-        while (!waiting.isEmpty() && !awaitsConfirmation) {
+        while (!waiting.isEmpty() && !awaitsConfirmation && unread.isEmpty()) {
             GroupMessage next = waiting.element();
             boolean isRemoved = removed.contains(next);
             Qos qos = isRemoved ? Qos.EXACTLY_ONCE : next.qos().min(wanted.qos()); // [MQTT5-4.8.2-3]
@@ -164,10 +192,10 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
                 return delivered;
             } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) { // its QoS has just changed
                 waiting.remove();
-                group.returned(this, next, Reason.UNSENT);
+                group.returned(this, next.source(), Reason.UNSENT);
             } else if (isOmitted(next, qos)) {
                 waiting.remove();
-                group.returned(this, next, Reason.TOO_LARGE);
+                group.returned(this, next.source(), Reason.TOO_LARGE);
             } else if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
                 stopReason = StopReason.WINDOW_FULL;
                 return delivered;
@@ -188,7 +216,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         if (why != null) {
             Delivery.Queued source = message.source();
             context.omissions.reportForGroup(
-                    message, OmittedMessages.single(source.queue(), source.broker(), source.place(), why));
+                    groupId(), OmittedMessages.single(source.queue(), source.broker(), source.place(), why));
         }
         return why != null;
     }
@@ -196,18 +224,18 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     private void send(GroupMessage message, Qos qos) {
         if (qos == Qos.AT_MOST_ONCE) {
             write(message, qos, 0);
-            group.done(this, message);
+            group.done(this, message.source());
             return;
         }
         Delivery delivery = window.addUnstored(qos, message.source());
         int packetId = delivery.packetId();
         if (qos == Qos.AT_LEAST_ONCE) {
-            unacknowledged.put(packetId, message);
+            unacknowledged.put(packetId, message.source());
             write(message, qos, packetId);
         } else if (!isStored()) {
             removed.remove(message);
             write(message, qos, packetId);
-            group.done(this, message);
+            group.done(this, message.source());
         } else {
             context.writer.add(message.taken(delivery));
             moving++;
@@ -228,10 +256,10 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         moving--;
         boolean isMoved = context.writer.wasTaken(packetId);
         if (isMoved) {
-            group.done(this, message);
+            group.done(this, message.source());
         } else {
             window.cancel(packetId);
-            group.returned(this, message, Reason.UNSENT);
+            group.returned(this, message.source(), Reason.UNSENT);
         }
         leaveIfIdle();
         return isMoved;
@@ -239,7 +267,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** Returns false if the packet id has another source. */
     boolean completed(int packetId) {
-        GroupMessage message = unacknowledged.remove(packetId);
+        Delivery.Queued message = unacknowledged.remove(packetId);
         if (message != null) {
             group.done(this, message); // even if it was given back: another member may not have got it yet
             leaveIfIdle();
@@ -249,15 +277,15 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** The group must not give a refused message to another member [MQTT5-4.8.2-6]. */
     void reportRefusal(int packetId, int reasonCode) {
-        GroupMessage message = unacknowledged.get(packetId);
+        Delivery.Queued message = unacknowledged.get(packetId);
         if (message != null) {
-            context.omissions.reportForGroup(message, OmittedMessages.refused(message.source(), reasonCode));
+            context.omissions.reportForGroup(groupId(), OmittedMessages.refused(message, reasonCode));
         }
     }
 
     /** The client does not acknowledge a message in time. Returns false if the packet id has another source. */
     boolean giveBack(int packetId) {
-        GroupMessage message = unacknowledged.get(packetId);
+        Delivery.Queued message = unacknowledged.get(packetId);
         if (message != null) {
             group.returned(this, message, Reason.SILENT);
         }
@@ -266,7 +294,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** The client does not acknowledge a message in time, perhaps of another subscription. Others get what waits for it. */
     void stall() {
-        if (!stopped && !waiting.isEmpty()) {
+        if (!stopped && departure == null && !waiting.isEmpty()) {
             stalled = true;
             group.stop(this);
             returnWaiting();
@@ -285,8 +313,19 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     void pause() {
         if (!paused && !stopped) {
             paused = true;
+            hasLastMessages = false;
             group.stop(this);
         }
+    }
+
+    @Override
+    public boolean joinsStopped() {
+        return paused;
+    }
+
+    @Override
+    public void stopped() {
+        context.execute(() -> hasLastMessages = true);
     }
 
     void proceed() {
@@ -303,7 +342,16 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     boolean isSettled() {
-        return closed || isIdle();
+        return closed || !isMoving();
+    }
+
+    boolean wouldGiveBack() {
+        return !closed && (stopped || (paused && !hasLastMessages) || (needsClaimOfGroup() && !waiting.isEmpty()));
+    }
+
+    /** A stored session can take a message of QoS 2 only from the claim that gave it. */
+    private boolean needsClaimOfGroup() {
+        return isStored() && qos() == Qos.EXACTLY_ONCE;
     }
 
     Set<Integer> unacknowledged() {
@@ -311,7 +359,112 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     private boolean isIdle() {
-        return unacknowledged.isEmpty() && waiting.isEmpty() && !isMoving();
+        return unacknowledged.isEmpty() && waiting.isEmpty() && unread.isEmpty() && !isMoving();
+    }
+
+    /** What the next gateway needs; null if the client has unsubscribed. Nothing may be sent afterwards. */
+    @Nullable
+    GroupMove departure() {
+        departure = stopped ? null : unanswered(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+        return departure;
+    }
+
+    private GroupMove unanswered(long move) {
+        if (needsClaimOfGroup()) {
+            returnWaiting();
+        }
+        List<GroupMove.Sent> sent = new ArrayList<>();
+        unacknowledged.forEach((packetId, source) -> sent.add(new GroupMove.Sent(packetId, source)));
+        List<GroupMove.Unsent> unsent = new ArrayList<>(unread);
+        waiting.forEach(each -> unsent.add(new GroupMove.Unsent(each.source(), removed.contains(each))));
+        return new GroupMove(filter(), move, sent, unsent);
+    }
+
+    /** Ends the subscription here, after its {@link #departure}. */
+    void moves(Duration patience) {
+        if (departure != null && !closed) {
+            stopped = true;
+            closed = true;
+            waiting.clear();
+            group.moves(this, departure.kept(), patience, isMoving());
+        }
+    }
+
+    /** Continues a subscription of another gateway. To be called before it joins its group. */
+    void arrived(GroupMove move) {
+        arrival = move.kept();
+        for (GroupMove.Sent sent : move.unacknowledged()) {
+            unacknowledged.put(sent.packetId(), sent.source());
+            Delivery delivery = new Delivery(sent.packetId(), Qos.AT_LEAST_ONCE, false, sent.source());
+            window.inflight().restore(delivery);
+            context.receipts.resumed(List.of(delivery));
+            window.startTimeouts();
+        }
+        unread = move.unsent();
+        if (!unread.isEmpty()) {
+            context.execute(() -> read(context.loop.settings.retryMin()));
+        }
+    }
+
+    private void read(Duration pause) {
+        if (closed) {
+            return;
+        }
+        List<CompletableFuture<Optional<StoredMessage>>> reads = unread.stream()
+                .map(each -> PortCall.invoke(() -> context.loop.queues.read(each.source()))
+                        .toCompletableFuture())
+                .toList();
+        context.call(
+                () -> Stages.all(reads),
+                all -> found(reads.stream().map(CompletableFuture::join).toList()),
+                fault -> {
+                    context.meters.readRetries.increment();
+                    Future<?> unused = context.schedule(pause, () -> read(context.loop.nextRetry(pause)));
+                });
+    }
+
+    /** @param stored for each unread message; empty if the broker has deleted it */
+    private void found(List<Optional<StoredMessage>> stored) {
+        if (closed) {
+            return;
+        }
+        for (int i = unread.size() - 1; i >= 0; i--) {
+            GroupMove.Unsent unsent = unread.get(i);
+            stored.get(i).ifPresentOrElse(message -> putFirst(unsent, message), () -> {
+                context.meters.expiredAtBroker.increment();
+                group.done(this, unsent.source());
+            });
+        }
+        unread = List.of();
+        if (stopped) {
+            returnWaiting();
+        }
+        ready(List.of());
+    }
+
+    private void putFirst(GroupMove.Unsent unsent, StoredMessage stored) {
+        // without the group's claim it could not be taken at QoS 2
+        Qos qos = unsent.isRemoved() ? Qos.EXACTLY_ONCE : stored.message().qos().min(Qos.AT_LEAST_ONCE);
+        GroupMessage message = new GroupMessage(
+                new Claim(groupId(), 0), 0, qos, unsent.source(), stored.message(), Expiry.whileConnected(stored));
+        waiting.addFirst(message);
+        if (unsent.isRemoved()) {
+            removed.add(message);
+        }
+    }
+
+    @Override
+    public SharedGroup.@Nullable Kept arrival() {
+        return arrival;
+    }
+
+    @Override
+    public void holderLost() {
+        context.execute(() -> {
+            if (!closed) {
+                group.keeps(this, unanswered(SharedGroup.Kept.NO_MOVE).kept());
+            }
+        });
     }
 
     /** The client has unsubscribed. Messages in flight stay in flight [MQTT-3.10.4-3]. */
@@ -333,7 +486,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         if (removal != null) {
             returned.addAll(removal.giveUp());
         }
-        returned.forEach(message -> group.returned(this, message, Reason.UNSENT));
+        returned.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
     }
 
     private boolean isMoving() {
@@ -355,7 +508,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         stop();
         if (!closed) {
             closed = true;
-            removed.forEach(message -> group.done(this, message)); // [MQTT5-4.8.2-5]
+            removed.forEach(message -> group.done(this, message.source())); // [MQTT5-4.8.2-5]
+            unread.stream().filter(GroupMove.Unsent::isRemoved).forEach(each -> group.done(this, each.source()));
             group.leave(this, isMoving());
         }
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The shared subscriptions of one session, with those that ended while messages were in flight. Event loop only. */
 final class SharedSubscriptions implements AckListener {
@@ -13,12 +14,21 @@ final class SharedSubscriptions implements AckListener {
     /** Most clients have none. */
     private List<SharedSubscription> all = List.of();
 
+    private List<GroupMove> arrivals = List.of();
     private boolean paused;
 
     SharedSubscription add(SharedSubscription subscription) {
         all = new ArrayList<>(all);
         all.removeIf(SharedSubscription::isClosed);
         all.add(subscription);
+        for (GroupMove move : arrivals) {
+            if (move.filter().equals(subscription.filter())) {
+                subscription.arrived(move);
+                arrivals = arrivals.stream()
+                        .filter(other -> other.id() != move.id())
+                        .toList();
+            }
+        }
         if (paused) {
             subscription.pause();
         }
@@ -66,9 +76,14 @@ final class SharedSubscriptions implements AckListener {
         all.forEach(SharedSubscription::proceed);
     }
 
-    /** Whether the client has finished all that its groups gave it before the {@link #pause}. */
+    /** Whether the store is taking no message of QoS 2 out of a group for this client. */
     boolean isSettled() {
         return all.stream().allMatch(SharedSubscription::isSettled);
+    }
+
+    /** Whether a move would now give messages back, which other members would get twice or behind later ones. */
+    boolean wouldGiveBack() {
+        return all.stream().anyMatch(SharedSubscription::wouldGiveBack);
     }
 
     /** The packet ids of QoS 1 whose messages still belong to groups. */
@@ -76,9 +91,19 @@ final class SharedSubscriptions implements AckListener {
         return all.stream().flatMap(each -> each.unacknowledged().stream()).collect(Collectors.toSet());
     }
 
-    /** The session is parked, and joins its groups again at some gateway within a time. */
+    /** For {@link #arrived} at the next gateway. Nothing may be sent or acknowledged afterwards. */
+    List<GroupMove> departures() {
+        return all.stream().flatMap(each -> Stream.ofNullable(each.departure())).toList();
+    }
+
+    /** To be called before the subscriptions of a session that has moved here are added. */
+    void arrived(List<GroupMove> moves) {
+        arrivals = moves;
+    }
+
+    /** The session is parked with its {@link #departures}, and joins its groups again at some gateway within a time. */
     void moves(Duration patience) {
-        all.forEach(SharedSubscription::close);
+        all.forEach(each -> each.moves(patience));
     }
 
     void close() {

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -11,9 +16,11 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMemory;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.jspecify.annotations.Nullable;
 
 /** The session of a shared subscription: it reads one filter, and expires after its members. Event loop only. */
 final class FilterSession extends GroupSession {
@@ -23,6 +30,8 @@ final class FilterSession extends GroupSession {
     /** The stored session has this subscription after the last connected member has left, if empty groups end. */
     private static final TopicFilter WITHOUT_CONNECTED_MEMBER = new TopicFilter("$no-connected-member");
 
+    private static final int LAST_PACKET_ID = 65_535;
+
     private final QueueName queue;
     private OrderBy order = OrderBy.NONE;
 
@@ -30,6 +39,12 @@ final class FilterSession extends GroupSession {
     private boolean hadStoredMember;
 
     private boolean routed;
+    private boolean isReady;
+    private boolean wasHandedOver;
+    private DeliveryMemory.AbsenceEnd absenceEnd = DeliveryMemory.AbsenceEnd.NONE;
+
+    /** From the last holder until the session is ready, and for the next one at the end. */
+    private @Nullable GroupHandover handover;
 
     FilterSession(GroupName name, GroupServices loop, GroupSession.Listener listener) {
         super(name, loop, listener, longestExpiry(loop.settings()));
@@ -46,7 +61,7 @@ final class FilterSession extends GroupSession {
     /** The members have time-outs of their own, so the group repeats nothing. */
     @Override
     Receiver receiver() {
-        return new Receiver(name.session(), MAX_IN_FLIGHT, false, true, false, false);
+        return new Receiver(name.session(), MAX_IN_FLIGHT, false, false, false, false);
     }
 
     @Override
@@ -54,6 +69,12 @@ final class FilterSession extends GroupSession {
         List<SessionChange> first = firstChanges(stored);
         SessionState state = stored.after(first);
         first.forEach(writer()::add);
+        GroupHandover left = GroupHandover.in(state);
+        if (left != null) {
+            writer().add(GroupHandover.REMOVAL);
+            wasHandedOver = left.secondsLeft() > 0;
+            handover = wasHandedOver ? left : null;
+        }
         order = OrderBy.of(state.subscriptions().keySet());
         hadStoredMember = state.subscriptions().containsKey(OF_STORED_MEMBER);
         call(() -> loop.ports().routes().add(name.filter()), added -> {
@@ -62,7 +83,10 @@ final class FilterSession extends GroupSession {
                 return;
             }
             routed = true;
-            if (state.subscriptions().containsKey(name.filter())) {
+            if (handover != null) {
+                Absence absence = new Absence(queues, this, handover.absenceEnd());
+                writer().flush(() -> resume(state, absence));
+            } else if (state.subscriptions().containsKey(name.filter())) {
                 Absence absence = new Absence(queues, this);
                 // members take messages that the store must know
                 absence.end(() -> writer().flush(() -> resume(state, absence)), this::failed);
@@ -103,16 +127,66 @@ final class FilterSession extends GroupSession {
 
     private void resume(SessionState state, Absence absence) {
         StartPoint now = queues.recentPoint();
-        ready(state.inflight());
+        absenceEnd = absence.memory();
+        GroupHandover left = handover;
+        if (left == null) {
+            ready(state.inflight());
+        }
         delivery().resume(queue, state.positions().getOrDefault(queue, now), absence, Qos.EXACTLY_ONCE);
         delivery().skipSent(state);
         delivery().countExpired(state, expired -> {}); // a group has no events
-        delivery().resume(state.inflight());
+        if (left == null) {
+            delivery().resume(state.inflight());
+        } else { // members can answer only messages that the dispatcher has
+            delivery().resume(left.sorted(state.inflight()), () -> ready(state.inflight()));
+        }
+    }
+
+    @Override
+    void ready(List<Delivery> inflight) {
+        super.ready(inflight);
+        isReady = true;
+        handover = null;
+    }
+
+    @Override
+    @Nullable
+    GroupHandover handover() {
+        return handover;
+    }
+
+    @Override
+    void handOver(Map<Long, Long> moves, List<PendingMessage> unfinished) {
+        if (!isReady || !isReading()) {
+            return;
+        }
+        Iterator<Integer> freeIds = IntStream.rangeClosed(1, LAST_PACKET_ID)
+                .filter(id -> delivery().inFlight(id) == null)
+                .iterator();
+        List<Integer> all = new ArrayList<>();
+        List<Integer> held = new ArrayList<>();
+        for (PendingMessage pending : unfinished) {
+            int packetId = pending.message.packetId();
+            if (pending.message.qos() == Qos.AT_MOST_ONCE && !isOfThisSession(pending.message) && freeIds.hasNext()) {
+                packetId = freeIds.next();
+                writer().add(new SessionChange.Sent(
+                        new Delivery(packetId, Qos.AT_LEAST_ONCE, false, pending.message.source())));
+            }
+            all.add(packetId);
+            if (pending.holder != null) {
+                held.add(packetId);
+            }
+        }
+        handover = new GroupHandover(moves, absenceEnd, all, held);
     }
 
     @Override
     public void send(OutgoingMessage outgoing) {
-        passToMembers(outgoing, outgoing.expiresAtMillis(), outgoing.isRepeated());
+        if (outgoing.isRepeated() && outgoing.message().qos() == Qos.AT_MOST_ONCE && !wasHandedOver) {
+            delivery().pubComp(outgoing.packetId()); // of an earlier handover: a member may have had it [MQTT-4.3.1-1]
+        } else {
+            passToMembers(outgoing, outgoing.expiresAtMillis(), outgoing.isRepeated());
+        }
     }
 
     @Override
@@ -150,6 +224,10 @@ final class FilterSession extends GroupSession {
 
     @Override
     long lastMemberLeft(boolean isAbandoned) {
+        return Math.max(expirySeconds(isAbandoned), handover == null ? 0 : handover.secondsLeft());
+    }
+
+    private long expirySeconds(boolean isAbandoned) {
         ConnectSettings settings = loop.settings();
         boolean mayEnd = isAbandoned && settings.protocol().endsEmptyGroups();
         if (!hadStoredMember) {
@@ -163,6 +241,9 @@ final class FilterSession extends GroupSession {
 
     @Override
     void stopReading() {
+        if (handover != null) {
+            writer().add(handover.change());
+        }
         if (routed) {
             loop.ports().events().subscriptionEnded(name.session(), true, name.filter());
             loop.ports().routes().remove(name.filter());

@@ -7,6 +7,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +33,25 @@ sealed interface GroupCall {
             boolean isStopped,
             boolean isExclusive) {}
 
-    /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. */
+    /** From the holder, see {@link org.apache.rocketmq.mqtt.cs.deliver.GroupMember#dismiss}. For a shared subscription: the holder has given the group up. */
     record Dismiss(GroupName group, long member) implements GroupCall {}
 
     /** The connection of a member has ended, see {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup#leave}. */
     record Leave(GroupName group, long member, boolean hasUnknownResult) implements GroupCall {}
+
+    /** See {@link SharedGroup#moves}. */
+    record Moves(GroupName group, long member, SharedGroup.Kept kept, long patienceMillis, boolean hasUnknownResult)
+            implements GroupCall {}
+
+    /** See {@link SharedGroup#keeps}. */
+    record Keeps(GroupName group, long member, SharedGroup.Kept kept) implements GroupCall {}
 
     record Answers(GroupName group, List<Answer> answers) implements GroupCall {}
 
     /** @param reason why the message is returned; null if it is done */
     record Answer(long member, @Nullable Reason reason, Entry entry) {}
 
-    /** From the holder, to a member on the called gateway. */
+    /** From the holder, to a member on the called gateway. Without entries, it confirms that the member is stopped. */
     record Give(GroupName group, long member, List<Entry> entries) implements GroupCall {}
 
     /**
@@ -78,6 +86,21 @@ sealed interface GroupCall {
                     source.queue(),
                     message.isRedelivered(),
                     message.storedAtMillis());
+        }
+
+        /** For an answer, of which the holder reads only the source. */
+        static Entry of(Delivery.Queued source) {
+            return new Entry(
+                    0,
+                    0,
+                    Qos.AT_MOST_ONCE,
+                    source.broker(),
+                    source.offset(),
+                    source.place(),
+                    null,
+                    source.queue(),
+                    false,
+                    0);
         }
 
         Delivery.Queued sourceIn(QueueName only) {

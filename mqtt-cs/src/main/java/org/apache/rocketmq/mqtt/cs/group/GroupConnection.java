@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 
@@ -16,7 +18,7 @@ interface GroupConnection extends SharedGroup {
      *
      * @param onJoined called there when the member gets all messages that are stored from now on
      */
-    void join(GroupMember member, OrderBy order, Runnable onJoined);
+    void join(GroupMember member, OrderBy order, boolean isStopped, Runnable onJoined);
 
     /**
      * Passes a request to a named queue, behind the earlier answers of all members here. On the event loop of the group.
@@ -32,6 +34,14 @@ interface GroupConnection extends SharedGroup {
      */
     default void finish(Runnable then) {
         then.run();
+    }
+
+    /** What a member has said, as a call of a connection. */
+    record Notice(GroupMember member, Consumer<GroupConnection> call) {}
+
+    /** The notices that may not have reached the holder, in their order. On the event loop of the group. */
+    default List<Notice> unconfirmed() {
+        return List.of();
     }
 
     /** The last member has left. On the event loop of the group. */

@@ -48,6 +48,7 @@ final class GroupDispatcher {
 
     private OrderBy order = OrderBy.NONE;
     private boolean paused = true;
+    private boolean suspended;
     private long lastNumber;
 
     /** What the dispatcher needs from the gateway. */
@@ -66,7 +67,7 @@ final class GroupDispatcher {
     }
 
     private static final class Owner {
-        final MemberState holder;
+        MemberState holder;
         int messages;
 
         Owner(MemberState state) {
@@ -95,7 +96,13 @@ final class GroupDispatcher {
     }
 
     void join(GroupMember member) {
-        members.add(new MemberState(member, memory));
+        join(member, false);
+    }
+
+    void join(GroupMember member, boolean isStopped) {
+        MemberState state = new MemberState(member, memory);
+        state.stopped = isStopped;
+        members.add(state);
         findOpen();
         dispatchWaiting();
     }
@@ -132,6 +139,49 @@ final class GroupDispatcher {
             }
         }
         proceed();
+    }
+
+    /** Gives nothing to members for a time, whatever becomes of the session. */
+    void setSuspended(boolean now) {
+        if (suspended != now) {
+            suspended = now;
+            dispatchWaiting();
+        }
+    }
+
+    /** The member has these messages already. Those that another member works on stay with that one. */
+    void assign(GroupMember member, List<Delivery.Queued> messages) {
+        MemberState state = stateOf(member);
+        for (Delivery.Queued source : messages) {
+            PendingMessage pending = unfinished.get(source);
+            if (state != null && pending != null && (pending.holder == null || pending.holder.isAway)) {
+                release(pending);
+                hold(pending, order.isKept() ? order.keyOf(pending.message.message()) : null, state);
+            }
+        }
+    }
+
+    /** The member gets nothing more, and others may answer its messages or be {@linkplain #assign assigned} them. */
+    void setAway(GroupMember member) {
+        MemberState state = stateOf(member);
+        if (state != null) {
+            state.isAway = true;
+            stop(member);
+        }
+    }
+
+    List<GroupMessage> heldBy(GroupMember member) {
+        MemberState state = stateOf(member);
+        return state == null
+                ? List.of()
+                : state.held.stream().map(pending -> pending.message).toList();
+    }
+
+    /** The unfinished messages, in the order in which the group received them. */
+    List<PendingMessage> inOrder() {
+        return unfinished.values().stream()
+                .sorted(Comparator.comparingLong(pending -> pending.number))
+                .toList();
     }
 
     /** To be called regularly: other queues may have freed memory. */
@@ -205,7 +255,10 @@ final class GroupDispatcher {
     void returned(GroupMember member, Delivery.Queued source, Reason reason) {
         PendingMessage pending = unfinished.get(source);
         MemberState state = stateOf(member);
-        if (pending == null || state == null || pending.holder != state) {
+        if (pending == null
+                || state == null
+                || pending.holder == null
+                || (pending.holder != state && !pending.holder.isAway)) {
             return;
         }
         if (reason == Reason.SILENT && state.hasSkipped(pending)) { // the client works on, so it gets further messages
@@ -298,6 +351,9 @@ final class GroupDispatcher {
     private void dispatchWaiting() {
         if (paused) {
             return;
+        } else if (suspended) {
+            output.setWritable(false);
+            return;
         } else if (waiting.isEmpty()) {
             output.setWritable(isAnyFree());
             return;
@@ -367,15 +423,22 @@ final class GroupDispatcher {
     }
 
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {
+        hold(pending, key, state);
+        chooser.given(state);
+        state.addUnsent(pending.message);
+        output.sendToMembersSoon();
+    }
+
+    private void hold(PendingMessage pending, @Nullable String key, MemberState state) {
         pending.holder = state;
         pending.givenNanos = clock.getAsLong();
-        chooser.given(state);
         state.add(pending);
         pending.key = key;
         if (key != null) {
-            owners.computeIfAbsent(key, first -> new Owner(state)).messages++;
+            Owner owner = owners.computeIfAbsent(key, first -> new Owner(state));
+            owner.holder = state;
+            owner.messages++;
         }
-        output.sendToMembersSoon();
     }
 
     void sendToMembers() {
@@ -389,7 +452,7 @@ final class GroupDispatcher {
 
     /** Whether a member has a message that it has not finished. */
     boolean waitsForMembers() {
-        return held() > 0;
+        return members.stream().anyMatch(state -> !state.isAway && !state.held.isEmpty());
     }
 
     int members() {

@@ -3,11 +3,14 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +46,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private final Runnable onLost;
     private final GroupDispatcher dispatcher;
     private final RemoteMembers remote;
+    private final ExpectedMembers expected;
     private final GroupRules rules;
 
     private GroupSession session;
@@ -51,6 +55,9 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     /** Members that wait for the session; null when it is ready. */
     private @Nullable Map<GroupMember, Runnable> joining = new LinkedHashMap<>();
+
+    /** Those of them that take no messages. */
+    private final Set<GroupMember> joinStopped = new HashSet<>(0);
 
     private @Nullable Future<?> timer;
     private boolean closed;
@@ -87,6 +94,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             this.rules = GroupRules.OF_SUBSCRIPTION;
             this.session = new FilterSession(name, loop, this);
         }
+        this.expected = new ExpectedMembers(dispatcher, loop::nanoTime);
         this.remote = new RemoteMembers(name, loop, peers, this, dispatcher, task -> run(() -> changeRemote(task)));
     }
 
@@ -98,6 +106,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     private void eachSecond() {
+        expected.dropLate();
         changeRemote(remote::dropSilent);
         dispatcher.checkMemory();
         rules.eachSecond();
@@ -120,7 +129,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void changeRemote(Runnable change) {
         change.run();
-        setUsedElsewhere(remote.exist());
+        setUsedElsewhere(!closed && (remote.exist() || expected.exist()));
     }
 
     private void setUsedElsewhere(boolean hasMembers) {
@@ -137,8 +146,20 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             return joining == null || members.members().isEmpty();
         } else if (call instanceof GroupCall.Answers answers) {
             remote.answered(node, answers.answers());
+            expected.checkOrder();
         } else if (call instanceof GroupCall.Leave leave) {
             changeRemote(() -> remote.leave(node, leave));
+        } else if (call instanceof GroupCall.Moves moves) {
+            GroupMember member = remote.find(node, moves.member());
+            if (member != null) {
+                remote.remove(node, moves.member());
+                moved(member, moves.kept(), Duration.ofMillis(moves.patienceMillis()), moves.hasUnknownResult());
+            }
+        } else if (call instanceof GroupCall.Keeps keeps) {
+            GroupMember member = remote.find(node, keeps.member());
+            if (member != null) {
+                expected.keeps(member, keeps.kept());
+            }
         }
         return true;
     }
@@ -154,14 +175,21 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
-    public void join(GroupMember member, OrderBy order, Runnable onJoined) {
+    public void join(GroupMember member, OrderBy order, boolean isStopped, Runnable onJoined) {
+        if (isStopped) {
+            joinStopped.add(member);
+        }
         Runnable join = () -> {
+            boolean isStillStopped = joinStopped.remove(member);
             if (order.isKept()) {
                 dispatcher.keepOrder(order);
             }
             session.joined(member, order);
             if (rules.admit(member)) {
-                dispatcher.join(member);
+                dispatcher.join(member, isStillStopped);
+                if (isStillStopped) {
+                    confirmStop(member);
+                }
             }
             onJoined.run();
         };
@@ -179,6 +207,10 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         next = null;
         if (started.order().isKept()) {
             dispatcher.keepOrder(started.order());
+        }
+        GroupHandover handover = started.handover();
+        if (handover != null) {
+            changeRemote(() -> expected.inherit(handover));
         }
         dispatcher.resumed(inflight);
         if (joining != null) {
@@ -222,44 +254,87 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     @Override
-    public void done(GroupMember member, GroupMessage message) {
-        run(() -> dispatcher.answered(member, message.source(), null));
+    public void done(GroupMember member, Delivery.Queued message) {
+        run(() -> answered(member, message, null));
     }
 
     @Override
-    public void returned(GroupMember member, GroupMessage message, Reason reason) {
-        run(() -> dispatcher.answered(member, message.source(), reason));
+    public void returned(GroupMember member, Delivery.Queued message, Reason reason) {
+        run(() -> answered(member, message, reason));
+    }
+
+    private void answered(GroupMember member, Delivery.Queued message, @Nullable Reason reason) {
+        dispatcher.answered(member, message, reason);
+        expected.checkOrder();
+    }
+
+    @Override
+    public void keeps(GroupMember member, Kept kept) {
+        run(() -> changeRemote(() -> expected.keeps(member, kept)));
+    }
+
+    @Override
+    public void moves(GroupMember member, Kept kept, Duration patience, boolean hasUnknownResult) {
+        run(() -> moved(member, kept, patience, hasUnknownResult));
+    }
+
+    private void moved(GroupMember member, Kept kept, Duration patience, boolean hasUnknownResult) {
+        changeRemote(() -> expected.moves(member, kept, patience));
+        left(member, hasUnknownResult);
+        expected.checkOrder();
     }
 
     @Override
     public void stop(GroupMember member) {
-        run(() -> dispatcher.stop(member));
+        run(() -> {
+            if (joining == null) {
+                dispatcher.stop(member);
+                confirmStop(member);
+            } else if (joining.containsKey(member)) {
+                joinStopped.add(member);
+            }
+        });
+    }
+
+    private void confirmStop(GroupMember member) {
+        if (!name.isQueue()) {
+            if (willSend) {
+                dispatcher.sendToMembers();
+            }
+            member.stopped();
+        }
     }
 
     @Override
     public void start(GroupMember member) {
-        run(() -> dispatcher.start(member));
+        run(() -> {
+            joinStopped.remove(member);
+            dispatcher.start(member);
+        });
     }
 
     @Override
     public void leave(GroupMember member, boolean hasUnknownResult) {
-        run(() -> {
-            if (joining != null) {
-                joining.remove(member); // it has got nothing
-                return;
-            }
-            boolean mustBeginAgain =
-                    hasUnknownResult && (member.isStored() || member.qos() == Qos.EXACTLY_ONCE) && next == null;
-            if (mustBeginAgain) {
-                dispatcher.sendToMembers();
-                dispatcher.pause(); // no other member may get the messages whose result is not known
-            }
-            dispatcher.leave(member, hasUnknownResult);
-            rules.left(member);
-            if (mustBeginAgain) {
-                beginAgain();
-            }
-        });
+        run(() -> left(member, hasUnknownResult));
+    }
+
+    private void left(GroupMember member, boolean hasUnknownResult) {
+        if (joining != null) {
+            joinStopped.remove(member);
+            joining.remove(member); // it has got nothing
+            return;
+        }
+        boolean mustBeginAgain =
+                hasUnknownResult && (member.isStored() || member.qos() == Qos.EXACTLY_ONCE) && next == null;
+        if (mustBeginAgain) {
+            dispatcher.sendToMembers();
+            dispatcher.pause(); // no other member may get the messages whose result is not known
+        }
+        dispatcher.leave(member, hasUnknownResult);
+        rules.left(member);
+        if (mustBeginAgain) {
+            beginAgain();
+        }
     }
 
     /**
@@ -306,20 +381,29 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         session.setWritable(writable);
     }
 
-    /** The next gateway with the group dispatches all messages again that the members have not finished. */
+    /** Without a handover, the next gateway with the group dispatches all messages again that the members have not finished. */
     @Override
     public void finish(Runnable then) {
         rules.close();
         dispatcher.pause();
-        finish(then, FINISH_MILLIS);
+        expected.finish();
+        // messages behind one of QoS 2 reach the dispatcher when that one is stored
+        CompletionStage<Void> stored = handsOver() ? session.write(List.of()) : CompletableFuture.completedStage(null);
+        finish(stored.toCompletableFuture(), then, FINISH_MILLIS);
     }
 
-    private void finish(Runnable then, long millisLeft) {
-        if (closed || millisLeft <= 0 || !dispatcher.waitsForMembers()) {
+    private boolean handsOver() {
+        return !name.isQueue() && (remote.exist() || expected.exist()) && loop.canHandOver();
+    }
+
+    private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
+        if (closed || millisLeft <= 0 || (stored.isDone() && !dispatcher.waitsForMembers())) {
             then.run();
         } else {
             Future<?> unused = executor.schedule(
-                    () -> finish(then, millisLeft - FINISH_CHECK_MILLIS), FINISH_CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                    () -> finish(stored, then, millisLeft - FINISH_CHECK_MILLIS),
+                    FINISH_CHECK_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 
@@ -329,8 +413,19 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         if (closed) {
             return;
         }
-        boolean isAbandoned = joining == null && !remote.mayExist();
+        boolean isAbandoned = joining == null && !remote.mayExist() && !expected.exist();
         stop();
+        if (handsOver()) {
+            Map<Long, Long> moves = expected.untilMillis();
+            if (remote.exist() || moves.containsKey(Kept.NO_MOVE)) {
+                moves.put(
+                        Kept.NO_MOVE,
+                        System.currentTimeMillis()
+                                + loop.settings().restarts().moveTimeout().toMillis());
+            }
+            session.handOver(moves, dispatcher.inOrder());
+            remote.dismissAll();
+        }
         long expirySeconds = session.lastMemberLeft(isAbandoned);
         if (next != null) {
             next.close(End.LEFT, expirySeconds);

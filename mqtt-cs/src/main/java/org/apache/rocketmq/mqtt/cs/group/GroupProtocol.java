@@ -19,6 +19,8 @@ import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.Union;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMove;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 
 /** The bytes of a {@link GroupCall} and its answer. Gateways of different releases exchange them during an upgrade. */
@@ -29,6 +31,9 @@ final class GroupProtocol {
     /** Null stands for a message that is done. */
     private static final Codec<Reason> REASON = Codec.numbered(
             "reason", Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED));
+
+    private static final Codec<SharedGroup.Kept> KEPT =
+            Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE));
 
     static final PeerService<GroupCall, GroupAnswer> SERVICE =
             service(Peers.Service.GROUPS, Codec.implied(null), Codec.implied(false), Codec.implied(0L));
@@ -80,6 +85,8 @@ final class GroupProtocol {
                                 listOf(Codec.record(GroupCall.Answer.class, I64, REASON, entry)))
                         .add(4, GroupCall.Give.class, GROUP, I64, listOf(entry))
                         .add(5, GroupCall.Dismiss.class, GROUP, I64)
+                        .add(6, GroupCall.Moves.class, GROUP, I64, KEPT, I64, FLAG)
+                        .add(7, GroupCall.Keeps.class, GROUP, I64, KEPT)
                         .codec(),
                 Codec.numbered("answer", List.of(GroupAnswer.NO, GroupAnswer.YES, GroupAnswer.WAIT)));
     }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
@@ -24,5 +25,10 @@ public record GroupServices(
 
     long nanoTime() {
         return executor.ticker().nanoTime();
+    }
+
+    /** Whether all gateways know moves and a {@link GroupHandover}. */
+    boolean canHandOver() {
+        return ports.sessions() instanceof SessionParking parking && parking.canPark();
     }
 }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -138,6 +139,15 @@ abstract class GroupSession implements Outlet, SessionOwner {
     /** This session has the members of another one from now on. */
     void replaces(GroupSession before) {}
 
+    /** What the last holder has left, until the session is ready; null if nothing. */
+    @Nullable
+    GroupHandover handover() {
+        return null;
+    }
+
+    /** Leaves a {@link GroupHandover}. To be called just before the session is closed. */
+    void handOver(Map<Long, Long> moves, List<PendingMessage> unfinished) {}
+
     /** From {@link #startReading} to the end. */
     boolean isReading() {
         return writer != null && !ended;
@@ -159,7 +169,9 @@ abstract class GroupSession implements Outlet, SessionOwner {
         listener.received(new GroupMessage(
                 Objects.requireNonNull(claim),
                 outgoing.packetId(),
-                outgoing.qos(),
+                name.isQueue()
+                        ? outgoing.qos()
+                        : outgoing.qos().min(outgoing.message().qos()),
                 (Delivery.Queued) outgoing.source(), // a group subscribes to queues, and to no retained messages
                 outgoing.message(),
                 expiresAtMillis,
@@ -232,7 +244,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
         }
     }
 
-    private boolean isOfThisSession(GroupMessage message) {
+    boolean isOfThisSession(GroupMessage message) {
         Delivery sent = delivery == null ? null : delivery.inFlight(message.packetId());
         return sent != null && sent.source().equals(message.source());
     }

@@ -2,18 +2,21 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
-import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +47,10 @@ public final class LocalGroup implements SharedGroup {
     private final Consumer<LocalGroup> onEndOfUse;
     private final GroupName name;
     private final GroupServices loop;
-    private final Map<GroupMember, Joining> members = new LinkedHashMap<>();
+    private final Map<GroupMember, Membership> members = new LinkedHashMap<>();
+    /** The members that have not left, for any thread. */
+    private final Map<GroupMember, Membership> known = new ConcurrentHashMap<>();
+
     /** Null while the group is searched. */
     private volatile @Nullable GroupConnection connection;
 
@@ -58,8 +64,6 @@ public final class LocalGroup implements SharedGroup {
     private boolean closed;
     private long retryMillis = FIRST_RETRY_MILLIS;
     private long connectedAt;
-
-    private record Joining(OrderBy order, CompletableFuture<Void> joined) {}
 
     /**
      * @param onUse called when other gateways begin to need the group
@@ -101,11 +105,12 @@ public final class LocalGroup implements SharedGroup {
 
     /** Completes, on any thread, when the member gets all messages that are stored from now on. */
     public CompletionStage<Void> join(GroupMember member, OrderBy order) {
-        Joining joining = new Joining(order, new CompletableFuture<>());
+        Membership joining = new Membership(member, order);
+        known.put(member, joining);
         run(() -> {
             members.put(member, joining);
             if (connection != null) {
-                connection.join(member, order, () -> joining.joined.complete(null));
+                joining.join(connection);
             } else if (!searching) {
                 search();
             }
@@ -145,10 +150,10 @@ public final class LocalGroup implements SharedGroup {
         connection = started;
         connectedAt = loop.nanoTime();
         started.start();
-        members.forEach((member, joining) -> started.join(member, joining.order, () -> joining.joined.complete(null)));
+        List.copyOf(members.values()).forEach(each -> each.join(started));
     }
 
-    /** The group must not be closed while other gateways have members. */
+    /** The group must not be closed while other gateways have members, or members move. */
     private void usedElsewhere(boolean isUsed) {
         if (isUsed) {
             onUse.accept(this);
@@ -159,6 +164,13 @@ public final class LocalGroup implements SharedGroup {
 
     private void lost() {
         LOG.debug("group={} lost", name);
+        if (connection != null && !name.isQueue() && loop.canHandOver()) {
+            Map<GroupMember, List<GroupConnection.Notice>> unconfirmed =
+                    connection.unconfirmed().stream().collect(Collectors.groupingBy(GroupConnection.Notice::member));
+            members.forEach((member, each) -> each.awaitNextHolder(unconfirmed.getOrDefault(member, List.of())));
+        } else {
+            members.values().forEach(Membership::disconnect);
+        }
         connection = null;
         searching = true;
         long connectedMillis = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - connectedAt);
@@ -167,39 +179,71 @@ public final class LocalGroup implements SharedGroup {
         searchAfter(retryMillis);
     }
 
-    private void tell(Consumer<GroupConnection> task) {
+    private void with(GroupMember member, Consumer<Membership> task) {
         run(() -> {
-            if (connection != null) { // otherwise the group dispatches its unfinished messages again
-                task.accept(connection);
+            Membership membership = members.get(member);
+            if (membership != null) {
+                task.accept(membership);
             }
         });
     }
 
-    @Override
-    public void done(GroupMember member, GroupMessage message) {
-        tell(group -> group.done(member, message));
+    private void tell(GroupMember member, Consumer<GroupConnection> call) {
+        with(member, membership -> membership.tell(call));
     }
 
     @Override
-    public void returned(GroupMember member, GroupMessage message, Reason reason) {
-        tell(group -> group.returned(member, message, reason));
+    public void done(GroupMember member, Delivery.Queued message) {
+        tell(member, group -> group.done(member, message));
+    }
+
+    @Override
+    public void returned(GroupMember member, Delivery.Queued message, Reason reason) {
+        tell(member, group -> group.returned(member, message, reason));
+    }
+
+    @Override
+    public void keeps(GroupMember member, Kept kept) {
+        if (!kept.messages().isEmpty()) {
+            tell(member, group -> group.keeps(member, kept));
+        }
     }
 
     @Override
     public void stop(GroupMember member) {
-        tell(group -> group.stop(member));
+        with(member, membership -> membership.setStopped(true));
     }
 
     @Override
     public void start(GroupMember member) {
-        tell(group -> group.start(member));
+        with(member, membership -> membership.setStopped(false));
     }
 
     @Override
     public void leave(GroupMember member, boolean hasUnknownResult) {
-        run(() -> members.remove(member));
-        tell(group -> group.leave(member, hasUnknownResult));
-        onEndOfUse.accept(this);
+        Membership membership = known.get(member);
+        leave(member, group -> group.leave(member, hasUnknownResult), membership != null && membership.isRejoining());
+    }
+
+    /** @param staysOpen whether the group is needed until the holder has been told */
+    private void leave(GroupMember member, Consumer<GroupConnection> last, boolean staysOpen) {
+        known.remove(member);
+        with(
+                member,
+                membership -> membership.leave(last, () -> {
+                    members.remove(member);
+                    if (staysOpen) {
+                        run(() -> onEndOfUse.accept(this));
+                    }
+                }));
+        if (!staysOpen) {
+            onEndOfUse.accept(this);
+        }
+    }
+
+    @Override
+    public void moves(GroupMember member, Kept kept, Duration patience, boolean hasUnknownResult) {
+        leave(member, group -> group.moves(member, kept, patience, hasUnknownResult), true);
     }
 
     /** See {@link GroupConnection#ask}. */

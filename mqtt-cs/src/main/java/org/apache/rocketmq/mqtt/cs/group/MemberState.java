@@ -40,6 +40,9 @@ final class MemberState {
 
     boolean stopped;
 
+    /** Stands for a client that is expected to join again. */
+    boolean isAway;
+
     /** A member without a window wants one message. */
     boolean isAsking;
 
@@ -102,7 +105,10 @@ final class MemberState {
         givenNumber = pending.number;
         bytes += pending.weight;
         memory.addHeld(pending.weight);
-        unsent.add(pending.message);
+    }
+
+    void addUnsent(GroupMessage message) {
+        unsent.add(message);
     }
 
     /** Returns false if the member does not have the message. */

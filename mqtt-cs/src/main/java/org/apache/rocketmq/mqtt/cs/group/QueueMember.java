@@ -219,19 +219,19 @@ public final class QueueMember implements GroupMember {
         if (acknowledged.add(message.source()) && acknowledged.size() > role.window) {
             acknowledged.remove(acknowledged.iterator().next());
         }
-        group.done(this, message);
+        group.done(this, message.source());
         answered();
     }
 
     /** Puts a message back that the client has seen. */
     public void requeue(GroupMessage message) {
-        group.returned(this, message, SharedGroup.Reason.REQUEUED);
+        group.returned(this, message.source(), SharedGroup.Reason.REQUEUED);
         answered();
     }
 
     /** Puts a message back that the client has not seen. */
     public void giveBack(GroupMessage message) {
-        group.returned(this, message, SharedGroup.Reason.UNSENT);
+        group.returned(this, message.source(), SharedGroup.Reason.UNSENT);
         answered();
     }
 

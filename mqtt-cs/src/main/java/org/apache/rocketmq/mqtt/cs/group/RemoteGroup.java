@@ -2,14 +2,19 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.Future;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -27,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A group that another gateway reads. That gateway chooses the member for each message, and this one reads the
- * message from RocketMQ. Event loop only, except for the methods of {@link org.apache.rocketmq.mqtt.cs.deliver.SharedGroup}.
+ * message from RocketMQ. Event loop only.
  */
 final class RemoteGroup implements GroupConnection {
 
@@ -45,6 +50,10 @@ final class RemoteGroup implements GroupConnection {
     private final Runnable onLost;
     private final Map<GroupMember, RemoteMember> members = new LinkedHashMap<>();
     private List<Answer> answers = new ArrayList<>();
+    /** The notices of the answers. */
+    private List<Notice> answering = new ArrayList<>();
+
+    private final Set<Notice> unconfirmed = new LinkedHashSet<>();
     private long lastNumber;
     private @Nullable Future<?> timer;
     private boolean closed;
@@ -95,8 +104,10 @@ final class RemoteGroup implements GroupConnection {
     }
 
     @Override
-    public void join(GroupMember member, OrderBy order, Runnable onJoined) {
-        members.put(member, new RemoteMember(++lastNumber, member, order, onJoined));
+    public void join(GroupMember member, OrderBy order, boolean isStopped, Runnable onJoined) {
+        RemoteMember remote = new RemoteMember(++lastNumber, member, order, onJoined);
+        remote.isStopped = isStopped;
+        members.put(member, remote);
         membersChanged();
     }
 
@@ -196,6 +207,8 @@ final class RemoteGroup implements GroupConnection {
             return false;
         } else if (call instanceof GroupCall.Give give) {
             find(give.member()).ifPresent(remote -> give(remote, give.entries()));
+        } else if (call instanceof GroupCall.Dismiss && !name.isQueue()) {
+            lost();
         } else if (call instanceof GroupCall.Dismiss dismiss) {
             find(dismiss.member()).ifPresent(remote -> remote.member.dismiss());
         } else {
@@ -211,6 +224,9 @@ final class RemoteGroup implements GroupConnection {
     }
 
     private void give(RemoteMember remote, List<Entry> entries) {
+        if (entries.isEmpty()) {
+            remote.last = remote.last.thenRun(remote.member::stopped);
+        }
         for (Entry entry : entries) {
             Delivery.Queued source = entry.sourceIn(queues.queueOf(name.filter()));
             CompletableFuture<Optional<Message>> found = entry.message() == null
@@ -278,27 +294,53 @@ final class RemoteGroup implements GroupConnection {
         if (!answers.isEmpty()) {
             List<Answer> now = answers;
             answers = new ArrayList<>();
-            ask(new GroupCall.Answers(name, now), () -> {});
+            List<Notice> told = answering;
+            answering = new ArrayList<>();
+            ask(new GroupCall.Answers(name, now), () -> told.forEach(unconfirmed::remove));
         }
     }
 
-    private void answer(GroupMember member, GroupMessage message, @Nullable Reason reason) {
+    private void answer(Notice notice, Delivery.Queued message, @Nullable Reason reason) {
+        send(notice, remote -> {
+            answering.add(notice);
+            add(new Answer(remote.number, reason, Entry.of(message))); // now: the member may leave next
+        });
+    }
+
+    private void send(Notice notice, Consumer<RemoteMember> sending) {
+        unconfirmed.add(notice);
         run(() -> {
-            RemoteMember remote = members.get(member);
-            if (remote != null) {
-                add(new Answer(remote.number, reason, Entry.of(message, false))); // now: the member may leave next
+            RemoteMember remote = members.get(notice.member());
+            if (remote == null) {
+                unconfirmed.remove(notice);
+            } else {
+                sending.accept(remote);
             }
         });
     }
 
     @Override
-    public void done(GroupMember member, GroupMessage message) {
-        answer(member, message, null);
+    public List<Notice> unconfirmed() {
+        return List.copyOf(unconfirmed);
     }
 
     @Override
-    public void returned(GroupMember member, GroupMessage message, Reason reason) {
-        answer(member, message, reason);
+    public void keeps(GroupMember member, Kept kept) {
+        Notice notice = new Notice(member, group -> group.keeps(member, kept));
+        send(notice, remote -> {
+            sendAnswers();
+            ask(new GroupCall.Keeps(name, remote.number, kept), () -> unconfirmed.remove(notice));
+        });
+    }
+
+    @Override
+    public void done(GroupMember member, Delivery.Queued message) {
+        answer(new Notice(member, group -> group.done(member, message)), message, null);
+    }
+
+    @Override
+    public void returned(GroupMember member, Delivery.Queued message, Reason reason) {
+        answer(new Notice(member, group -> group.returned(member, message, reason)), message, reason);
     }
 
     @Override
@@ -314,18 +356,28 @@ final class RemoteGroup implements GroupConnection {
     private void setStopped(GroupMember member, boolean isStopped) {
         RemoteMember remote = members.get(member);
         if (remote != null) {
+            sendAnswers();
             remote.isStopped = isStopped;
             membersChanged();
         }
     }
 
     @Override
+    public void moves(GroupMember member, Kept kept, Duration patience, boolean hasUnknownResult) {
+        leave(member, number -> new GroupCall.Moves(name, number, kept, patience.toMillis(), hasUnknownResult));
+    }
+
+    @Override
     public void leave(GroupMember member, boolean hasUnknownResult) {
+        leave(member, number -> new GroupCall.Leave(name, number, hasUnknownResult));
+    }
+
+    private void leave(GroupMember member, LongFunction<GroupCall> call) {
         run(() -> {
             RemoteMember remote = members.remove(member);
             if (remote != null) {
                 sendAnswers();
-                ask(new GroupCall.Leave(name, remote.number, hasUnknownResult), () -> {});
+                ask(call.apply(remote.number), () -> {});
             }
         });
     }

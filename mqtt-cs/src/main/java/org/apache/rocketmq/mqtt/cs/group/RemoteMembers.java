@@ -88,6 +88,12 @@ final class RemoteMembers {
         }
 
         @Override
+        public void stopped() {
+            // Needs no answer: it is repeated for each list of members.
+            CompletionStage<GroupAnswer> unused = peers.ask(node, new GroupCall.Give(name, known.number(), List.of()));
+        }
+
+        @Override
         public boolean isExclusive() {
             return known.isExclusive();
         }
@@ -150,7 +156,7 @@ final class RemoteMembers {
             if (known == null) {
                 known = new Member(node, each);
                 gateway.members.put(each.number(), known);
-                group.join(known, each.order(), () -> {});
+                group.join(known, each.order(), each.isStopped(), () -> {});
             } else {
                 known.known = each;
             }
@@ -203,6 +209,21 @@ final class RemoteMembers {
             leave(gateway, call.member(), call.hasUnknownResult());
             removeEmptyGateways();
         }
+    }
+
+    /** Forgets a member that the caller takes out of the group. */
+    void remove(String node, long number) {
+        Gateway gateway = gateways.get(node);
+        if (gateway != null) {
+            gateway.members.remove(number);
+            removeEmptyGateways();
+        }
+    }
+
+    /** Lets the other gateways search the group now. Otherwise they notice within a second that it has gone. */
+    void dismissAll() {
+        gateways.values()
+                .forEach(gateway -> gateway.members.values().stream().findAny().ifPresent(Member::dismiss));
     }
 
     @Nullable

@@ -255,7 +255,12 @@ final class Session {
         LightQueues queues = node.ports().queues();
         accepted = true;
         events.arrived(ticket.events());
-        resume(state, queues.recentPoint(), new Absence(queues, ownership.owner(), ticket.delivery()), routed);
+        new DeliveryMove(delivery).rejoinGroups(ticket.delivery());
+        resume(
+                state,
+                queues.recentPoint(),
+                new Absence(queues, ownership.owner(), ticket.delivery().absence()),
+                routed);
         publishes.arrive(ticket.input().unreleased());
         new DeliveryMove(delivery).arrive(state.inflight(), ticket.delivery(), subscribes.retainedOfClient());
     }

@@ -28,6 +28,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -71,7 +72,22 @@ final class RemoteGroupTest {
                 ports.tracer());
     }
 
-    private record KeepsItsLease(SessionStore store) implements SessionStore {
+    private record KeepsItsLease(SessionStore store) implements SessionStore, SessionParking {
+        @Override
+        public boolean canPark() {
+            return ((SessionParking) store).canPark();
+        }
+
+        @Override
+        public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+            return ((SessionParking) store).park(claim, last, seal, patience);
+        }
+
+        @Override
+        public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+            return ((SessionParking) store).unpark(parked, seal);
+        }
+
         @Override
         public CompletionStage<Claimed> claim(ClientId client, boolean clean, @Nullable Will will) {
             return store.claim(client, clean, will);
@@ -204,7 +220,7 @@ final class RemoteGroupTest {
         assertThat(closed).isCompleted();
         gateways.pass(3);
 
-        assertThat(two.payloads()).isEqualTo(acknowledges ? List.of("second") : List.of("first", "second"));
+        assertThat(two.payloads()).containsExactly("second");
     }
 
     @Test

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.group;
 
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -41,6 +42,8 @@ final class TwoGateways {
     /** To be called when the clients have left. */
     void close() {
         run();
+        // It may still expect members, and each gateway checks the stores of both.
+        CompletionStage<Void> unused = there.closeGroups();
         here.close();
         there.close();
     }

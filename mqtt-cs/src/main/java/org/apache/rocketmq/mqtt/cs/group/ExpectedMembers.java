@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.group;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
+import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Kept;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a group that are connected, but not to its holder: they move, or the holder has changed. Their messages
+ * stay reserved until they join or their time is over. Event loop only; ends with the holder.
+ */
+final class ExpectedMembers {
+
+    /** How long other gateways may need to find the next holder, or to report a move. */
+    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long new messages wait for earlier ones that a member may give back. */
+    private static final long ORDER_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final GroupDispatcher dispatcher;
+    private final LongSupplier clock;
+
+    /** By the id of the move. {@link Kept#NO_MOVE} stands for the members that the last holder had on other gateways. */
+    private final Map<Long, Expected> expected = new HashMap<>(0);
+
+    /** Members that have arrived before their last gateway has reported the move. */
+    private final Map<Long, Early> early = new HashMap<>(0);
+
+    /** Has the messages that the last holder had given to members; null if none of these is expected. */
+    private @Nullable Substitute inherited;
+
+    private long inheritedAt;
+    private boolean finishing;
+
+    private record Expected(Substitute substitute, long deadline) {}
+
+    private record Early(GroupMember member, long since) {}
+
+    /** Has the messages of members that are away. */
+    private static final class Substitute implements GroupMember {
+        /** Whether its messages of QoS 2 have left the stored session of the group. */
+        final boolean hasRemoved;
+
+        Substitute(boolean hasRemoved) {
+            this.hasRemoved = hasRemoved;
+        }
+
+        @Override
+        public Qos qos() {
+            return Qos.EXACTLY_ONCE;
+        }
+
+        @Override
+        public int window() {
+            return 0;
+        }
+
+        @Override
+        public boolean isStored() {
+            return false;
+        }
+
+        @Override
+        public void take(List<GroupMessage> messages) {
+            throw new IllegalStateException("a member that is away takes no messages");
+        }
+    }
+
+    /** @param clock in nanoseconds */
+    ExpectedMembers(GroupDispatcher dispatcher, LongSupplier clock) {
+        this.dispatcher = dispatcher;
+        this.clock = clock;
+    }
+
+    boolean exist() {
+        return !expected.isEmpty();
+    }
+
+    /** To be called when the dispatcher has the messages in flight, and before it gives any. */
+    void inherit(GroupHandover handover) {
+        Set<Integer> held = Set.copyOf(handover.held());
+        Substitute substitute = reserve(
+                false,
+                dispatcher.inOrder().stream()
+                        .filter(pending -> held.contains(pending.message.packetId()))
+                        .map(pending -> pending.message.source())
+                        .toList());
+        inherited = substitute;
+        inheritedAt = clock.getAsLong();
+        handover.moves().forEach((move, until) -> {
+            long nanos = move == Kept.NO_MOVE
+                    ? NOTICE_NANOS
+                    : TimeUnit.MILLISECONDS.toNanos(until - System.currentTimeMillis());
+            expected.put(move, new Expected(substitute, inheritedAt + nanos));
+        });
+        checkOrder();
+    }
+
+    private Substitute reserve(boolean hasRemoved, List<Delivery.Queued> messages) {
+        Substitute substitute = new Substitute(hasRemoved);
+        dispatcher.join(substitute, true);
+        dispatcher.setAway(substitute);
+        dispatcher.assign(substitute, messages);
+        return substitute;
+    }
+
+    /** To be called before the member leaves the dispatcher, and {@link #checkOrder} after. */
+    void moves(GroupMember member, Kept kept, Duration patience) {
+        dispatcher.setAway(member);
+        Early arrived = early.remove(kept.move());
+        if (arrived != null) {
+            dispatcher.assign(arrived.member, kept.messages());
+        } else {
+            Substitute substitute = reserve(!member.isStored() && member.qos() == Qos.EXACTLY_ONCE, kept.messages());
+            expected.put(kept.move(), new Expected(substitute, clock.getAsLong() + patience.toNanos()));
+        }
+    }
+
+    void keeps(GroupMember member, Kept kept) {
+        dispatcher.assign(member, kept.messages());
+        if (kept.move() != Kept.NO_MOVE && !end(kept.move()) && !expected.containsKey(Kept.NO_MOVE)) {
+            early.put(kept.move(), new Early(member, clock.getAsLong()));
+        }
+        checkOrder();
+    }
+
+    /** Returns false if the move is not known. */
+    private boolean end(long move) {
+        Expected ended = expected.remove(move);
+        if (ended != null && expected.values().stream().noneMatch(each -> each.substitute == ended.substitute)) {
+            release(ended.substitute);
+        }
+        return ended != null;
+    }
+
+    private void release(Substitute substitute) {
+        for (GroupMessage message : dispatcher.heldBy(substitute)) {
+            if (substitute.hasRemoved && message.qos() == Qos.EXACTLY_ONCE) { // [MQTT5-4.8.2-5]
+                dispatcher.done(substitute, message.source());
+            }
+        }
+        dispatcher.leave(substitute, true);
+        if (substitute == inherited) {
+            inherited = null;
+        }
+    }
+
+    /** To be called once per second. */
+    void dropLate() {
+        long now = clock.getAsLong();
+        early.values().removeIf(each -> now - each.since > NOTICE_NANOS);
+        Map.copyOf(expected).forEach((move, each) -> {
+            if (now - each.deadline >= 0) {
+                end(move);
+            }
+        });
+        checkOrder();
+    }
+
+    /** Suspends the dispatcher while earlier messages may come back. */
+    void checkOrder() {
+        boolean awaitsAnswers = inherited != null
+                && isRecent(inheritedAt)
+                && expected.containsKey(Kept.NO_MOVE)
+                && !dispatcher.heldBy(inherited).isEmpty();
+        boolean awaitsMove = !early.isEmpty() && early.values().stream().anyMatch(each -> isRecent(each.since));
+        dispatcher.setSuspended(finishing || awaitsAnswers || awaitsMove);
+    }
+
+    private boolean isRecent(long nanos) {
+        return clock.getAsLong() - nanos < ORDER_NANOS;
+    }
+
+    /** The holder gives the group up, so members get nothing more from it. */
+    void finish() {
+        finishing = true;
+        checkOrder();
+    }
+
+    /** See {@link GroupHandover#moves}. */
+    Map<Long, Long> untilMillis() {
+        Map<Long, Long> all = new HashMap<>();
+        expected.forEach((move, each) -> all.put(
+                move, System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(each.deadline - clock.getAsLong())));
+        return all;
+    }
+}
