@@ -27,6 +27,7 @@ final class ClientPipeline extends ChannelInitializer<Channel> {
         if (!router.loop.limiter().acceptConnection(channel)) {
             return;
         }
+        router.loop.channels().add(channel);
         channel.pipeline().addLast(CLIENT, new ClientHandler(router, channel));
         if (transport.isFromLoadBalancer(channel)) {
             transport.addProxyProtocol(channel.pipeline(), CLIENT, origin -> {

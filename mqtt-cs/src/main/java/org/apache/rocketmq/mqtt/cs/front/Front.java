@@ -6,6 +6,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -94,7 +95,13 @@ public final class Front implements AutoCloseable {
     private void startLoop(EventLoop executor) {
         MemoryBudget budget = new MemoryBudget(bufferBytes / settings.eventLoops());
         FrontLoop loop = new FrontLoop(
-                executor, settings.connectTimeout(), limiter, budget, new TlsHandshakeQueue(executor), meters);
+                executor,
+                new DefaultChannelGroup(executor, true),
+                settings.connectTimeout(),
+                limiter,
+                budget,
+                new TlsHandshakeQueue(executor),
+                meters);
         Router router = new Router(loop, settings.eventLoops());
         LinkConnector connector = new LinkConnector(side, router, states);
         routers.put(executor, router);
@@ -134,7 +141,7 @@ public final class Front implements AutoCloseable {
         gateways.close();
         transports.close();
         acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        routers.forEach((loop, router) -> loop.submit(router::close).syncUninterruptibly());
         workers.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-        routers.values().forEach(Router::close); // their threads have ended
     }
 }

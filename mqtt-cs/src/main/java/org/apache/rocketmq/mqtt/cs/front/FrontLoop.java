@@ -2,14 +2,20 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.group.ChannelGroup;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 
-/** What the connections of one event loop of the front share. */
+/**
+ * What the connections of one event loop of the front share.
+ *
+ * @param channels all clients and links
+ */
 record FrontLoop(
         EventLoop executor,
+        ChannelGroup channels,
         Duration connectTimeout,
         ConnectionLimiter limiter,
         MemoryBudget budget,
@@ -17,5 +23,12 @@ record FrontLoop(
         FrontMeters meters) {
     long now() {
         return executor.ticker().nanoTime();
+    }
+
+    /** Netty can end an event loop without closing its channels. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void closeChannels() {
+        channels.forEach(channel -> channel.unsafe().close(channel.voidPromise())); // does not wait for last bytes
+        channels.close(); // also those that are added later
     }
 }

@@ -57,6 +57,7 @@ final class LinkConnector {
             @Override
             protected void initChannel(Channel channel) {
                 side.setUp(channel, new GatewayLink(side, channel, router, states.newEntry(gateway)));
+                router.loop.channels().add(channel);
             }
         };
     }

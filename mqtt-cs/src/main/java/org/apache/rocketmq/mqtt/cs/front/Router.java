@@ -107,6 +107,7 @@ final class Router {
     }
 
     void close() {
+        loop.closeChannels();
         waiting().forEach(ClientHandler::close);
     }
 }

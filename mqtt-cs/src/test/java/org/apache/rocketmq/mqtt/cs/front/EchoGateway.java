@@ -101,6 +101,10 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     /** Ends as in a crash. */
     @Override
     public void close() {
+        if (!loop.isShuttingDown()) {
+            links.stopListening();
+            links.close(Duration.ZERO);
+        }
         loop.shutdownGracefully(0, 5, TimeUnit.SECONDS).syncUninterruptibly();
     }
 

@@ -96,6 +96,7 @@ final class StreamsTest extends FrontTestBase {
 
         assertThat(client.isClosed()).isTrue();
         assertThat(closed("link_lost")).isEqualTo(1);
+        assertThat(meters.count("mqtt_link_failures", "reason", "silent")).isZero();
     }
 
     @Test
