@@ -272,6 +272,7 @@
                         <include>sbom.json</include>
                         <include>THIRD-PARTY.txt</include>
                         <include>bin/**</include>
+                        <include>broker-plugin/**</include>
                         <include>lib/**</include>
                         <include>lib-embedded/**</include>
                         <include>lib-example/**</include>

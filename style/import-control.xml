@@ -127,6 +127,12 @@
     <allow pkg="org.springframework"/>
     <allow pkg="io.micrometer"/>
     <allow pkg="ch.qos.logback"/>
+    <allow class="io.netty.util.ResourceLeakDetector"/>
+
+    <!-- Runs in the class loader of a broker. The build compiles it against RocketMQ's remoting alone. -->
+    <subpackage name="hook">
+      <allow pkg="org.apache.rocketmq.remoting"/>
+    </subpackage>
 
     <!-- How many files the process may open. -->
     <subpackage name="config">

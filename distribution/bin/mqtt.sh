@@ -110,4 +110,6 @@ elif [ "${1:-}" = passwd ]; then
     shift
     run_java "$INSTALL/lib/*" org.apache.rocketmq.mqtt.launcher.PasswdMain -f "$HOME_DIR/conf/users" "$@"
 fi
+# shellcheck source=SCRIPTDIR/inside-broker.sh
+[ ! -f "$RUN/gateway.broker" ] || . "$INSTALL/bin/inside-broker.sh"
 run_command "$@"

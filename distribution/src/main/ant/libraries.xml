@@ -80,18 +80,35 @@
     <jar destfile="${libraries}/lib-embedded/rocketmq-log.jar" basedir="src/main/embedded" modificationtime="${project.build.outputTimestamp}"/>
   </target>
 
-  <target name="libraries" depends="rocksdb"/>
+  <!-- The jar for the lib/ of a broker, which may run on Java 8. Its name has no version, so that a link to it survives upgrades. -->
+  <target name="broker-plugin" depends="shared">
+    <property name="hook" location="${build.folder}/hook-classes"/>
+    <delete dir="${hook}"/>
+    <mkdir dir="${hook}"/>
+    <javac srcdir="src/main/java" sourcepath="" includes="**/launcher/hook/*.java" excludes="**/package-info.java" destdir="${hook}"
+           encoding="UTF-8" debug="true" includeantruntime="false" fork="true" executable="${java.home}/bin/javac">
+      <compilerarg line="--release 8 -Xlint:-options -proc:none -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC"/>
+      <classpath>
+        <fileset dir="${lib}" includes="rocketmq-remoting-*.jar,fastjson2-*.jar"/>
+      </classpath>
+    </javac>
+    <jar destfile="${libraries}/broker-plugin/rocketmq-mqtt-plugin.jar" basedir="${hook}" modificationtime="${project.build.outputTimestamp}">
+      <fileset dir="src/main/broker-plugin"/>
+    </jar>
+  </target>
+
+  <target name="libraries" depends="rocksdb,broker-plugin"/>
 
   <!-- Keeps logs/ and data/. -->
   <target name="clean">
     <mkdir dir="${libraries}"/>
     <delete includeemptydirs="true">
-      <fileset dir="${libraries}" includes="bin/**,lib/**,lib-embedded/**,lib-example/**,sbom.json,THIRD-PARTY.txt"/>
+      <fileset dir="${libraries}" includes="bin/**,broker-plugin/**,lib/**,lib-embedded/**,lib-example/**,sbom.json,THIRD-PARTY.txt"/>
     </delete>
   </target>
 
   <!-- The quick build copies straight to the folder that runs, with RocksDB for this platform only. -->
-  <target name="quick" depends="clean,shared">
+  <target name="quick" depends="clean,shared,broker-plugin">
     <move file="${lib}/rocksdbjni-${rocksdbjni.version}-${rocksdb.classifier}.jar" tofile="${lib}/rocksdbjni-${rocksdbjni.version}.jar"/>
     <copy file="${build.folder}/mqtt-distribution-${project.version}.jar" todir="${lib}"/>
     <copy todir="${libraries}" overwrite="true">

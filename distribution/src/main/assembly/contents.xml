@@ -16,6 +16,10 @@
       </includes>
     </fileSet>
     <fileSet>
+      <directory>target/libraries/broker-plugin</directory>
+      <outputDirectory>broker-plugin</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>bin</directory>
       <outputDirectory>bin</outputDirectory>
       <fileMode>0755</fileMode>

@@ -68,6 +68,9 @@ public final class Gateway implements Launch.Part {
         } catch (RuntimeException e) {
             context.close();
             throw StartException.of(e);
+        } catch (Error e) { // such as a missing class; a program that goes on must get ports and folders back
+            beans.destroySingletons();
+            throw e;
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ final class Launch {
     private static final Logger LOG = LoggerFactory.getLogger(Launch.class);
 
     private static volatile boolean ownsProcess;
+    private static volatile Consumer<Throwable> brokenListener =
+            fault -> LOG.error("the process has to end; start it again", fault);
 
     private Launch() {}
 
@@ -73,11 +76,8 @@ final class Launch {
             Arguments line = Arguments.parse(args);
             Part part = start.apply(line.folders);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(part, stopped), name + "-stop"));
-            String ready =
-                    String.format(Locale.ROOT, "ready: %s (%.1f s)", part.summary(), (System.nanoTime() - begin) / 1e9);
-            LOG.info(ready);
-            List<String> lines = new ArrayList<>(List.of(ready));
-            lines.addAll(part.details());
+            List<String> lines = readyLines(part, begin);
+            LOG.info(lines.get(0));
             lines.forEach(System.out::println);
             if (line.readyFile != null) {
                 writeReadyFile(line.readyFile, lines);
@@ -91,6 +91,14 @@ final class Launch {
             end("cannot start", 1, "ready file: " + e);
         }
         stopped.await();
+    }
+
+    /** @param begin of the start, by {@link System#nanoTime} */
+    static List<String> readyLines(Part part, long begin) {
+        List<String> lines = new ArrayList<>();
+        lines.add(String.format(Locale.ROOT, "ready: %s (%.1f s)", part.summary(), (System.nanoTime() - begin) / 1e9));
+        lines.addAll(part.details());
+        return lines;
     }
 
     /** Scripts that wait for the file never read a part of it. It need not survive a power failure, as the process does not. */
@@ -109,13 +117,18 @@ final class Launch {
 
     /**
      * Ends the process at once, after a failure that only a new start can correct. To close the failed part could take
-     * forever, and all stored data is safe without that. Inside another program, this only writes a log line.
+     * forever, and all stored data is safe without that. Inside another program, this only reports the fault.
      */
     static void broken(Throwable fault) {
-        LOG.error("the process has to end; start it again", fault);
+        brokenListener.accept(fault);
         if (ownsProcess) {
             Runtime.getRuntime().halt(1);
         }
+    }
+
+    /** For a gateway with a class loader of its own: the listener replaces the log line of {@link #broken}. */
+    static void onBroken(Consumer<Throwable> listener) {
+        brokenListener = listener;
     }
 
     private static void stop(Part part, CountDownLatch stopped) {

@@ -98,6 +98,11 @@ public final class StartException extends RuntimeException {
         return false;
     }
 
+    /** Whether a later start may succeed without a change. */
+    boolean isUnreachable() {
+        return exitStatus == UNREACHABLE;
+    }
+
     public int exitStatus() {
         return exitStatus;
     }

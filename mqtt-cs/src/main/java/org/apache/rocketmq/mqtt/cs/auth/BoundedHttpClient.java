@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
+import org.apache.rocketmq.mqtt.common.runtime.HostProcess;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ final class BoundedHttpClient implements AutoCloseable {
 
     static { // the JDK's client reads this property once, and has no other setting for it
         // seconds before the client closes an idle connection; services, firewalls and load balancers wait longer
-        System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "3");
+        HostProcess.setDefault("jdk.httpclient.keepalive.timeout", "3");
     }
 
     private final HttpEndpoint client;

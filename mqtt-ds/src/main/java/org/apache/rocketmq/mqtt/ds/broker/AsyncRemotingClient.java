@@ -43,11 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AsyncRemotingClient implements AutoCloseable {
 
-    static {
-        // Without the version, a name server treats the requests as those of a client of version 3.0.
-        System.setProperty(RemotingCommand.REMOTING_VERSION_KEY, Integer.toString(MQVersion.CURRENT_VERSION));
-    }
-
     /** Time-out of requests that a server answers at once. */
     static final long TIMEOUT_MILLIS = 3_000;
 
@@ -197,6 +192,8 @@ final class AsyncRemotingClient implements AutoCloseable {
     private RemotingCommand request(
             String address, int code, @Nullable CommandCustomHeader header, byte @Nullable [] body) {
         RemotingCommand request = RemotingCommand.createRequestCommand(code, header);
+        // Without the version, a name server treats the requests as those of a client of version 3.0.
+        request.setVersion(MQVersion.CURRENT_VERSION);
         // The binary header has only 16 bits for the code.
         request.setSerializeTypeCurrentRPC(code > Short.MAX_VALUE ? SerializeType.JSON : SerializeType.ROCKETMQ);
         request.setBody(body);

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import ch.qos.logback.classic.LoggerContext;
+import io.netty.util.ResourceLeakDetector;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.launcher.config.BrokerDefaults;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.meta.member.RaftExits;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The entry of a gateway inside a broker. It prepares what {@code bin/mqtt.sh} prepares for a process. */
+public final class InsideBroker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InsideBroker.class);
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+    private static final String NO_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
+
+    private InsideBroker() {}
+
+    /**
+     * Returns when the gateway has ended. Copies of the plug-in of earlier releases call this method by its signature.
+     *
+     * @param info takes a line for the log of the broker, as does {@code error}
+     */
+    public static void run(Path installation, Path home, Consumer<String> info, Consumer<String> error)
+            throws IOException, InterruptedException {
+        Path conf = configurationFolder(installation, home);
+        Path logback = Files.exists(conf.resolve("logback.xml")) ? conf : installation.resolve("conf");
+        try {
+            HostedLog.open(
+                    (LoggerContext) LoggerFactory.getILoggerFactory(),
+                    logback.resolve("logback.xml"),
+                    home.resolve("logs"));
+        } catch (ConfigurationException e) {
+            error.accept("cannot start: " + e.getMessage());
+            return;
+        }
+        RaftExits.disable();
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED); // of our Netty, not of the broker's
+        HostedLaunch launch = new HostedLaunch(home.resolve("run"), RETRY_PAUSE, info, error);
+        Launch.onBroken(launch::fail);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> launch.stop(STOP_PATIENCE), "mqtt-gateway-stop"));
+        launch.run(() -> start(conf, home));
+    }
+
+    private static Gateway start(Path conf, Path home) {
+        Settings settings =
+                Settings.load(conf, home, BrokerDefaults.addTo(System.getenv(), conf, System.getProperties()));
+        if (usesTls(settings) && !Boolean.getBoolean(NO_RENEGOTIATION)) {
+            LOG.warn(
+                    "clients with TLS 1.2 can repeat handshakes without end (expected: -D{}=true for the broker)",
+                    NO_RENEGOTIATION);
+        }
+        return Gateway.start(settings);
+    }
+
+    private static boolean usesTls(Settings settings) {
+        return settings.admin().tls().isPresent()
+                || Stream.concat(settings.connect().listeners().stream(), settings.amqp().listeners().stream())
+                        .anyMatch(listener -> listener.tls() != null);
+    }
+
+    /** As in {@code bin/common.sh}: a folder that the gateway has created for its tokens is no configuration. */
+    static Path configurationFolder(Path installation, Path home) throws IOException {
+        Path own = home.resolve("conf");
+        boolean isConfiguration = Files.isDirectory(own);
+        if (Files.exists(own.resolve("api-tokens"))) {
+            try (Stream<Path> files = Files.list(own)) {
+                isConfiguration =
+                        files.anyMatch(file -> !file.getFileName().toString().matches("(api-tokens|\\.?users).*"));
+            }
+        }
+        return isConfiguration ? own : installation.resolve("conf");
+    }
+}
