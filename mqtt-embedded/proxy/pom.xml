@@ -9,7 +9,7 @@
   <artifactId>mqtt-rocketmq-proxy</artifactId>
   <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
-  <description>The files of RocketMQ's proxy, which a test starts as a process. They are on no class path, and are not shipped.</description>
+  <description>The files of RocketMQ's proxy, broker and name server, which tests start as processes. They are on no class path, and are not shipped.</description>
 
   <properties>
     <rocketmq.version>5.5.0</rocketmq.version>
@@ -87,9 +87,24 @@
           <artifactId>rocketmq-proxy</artifactId>
           <version>${rocketmq.version}</version>
           <exclusions>
-            <!-- Only a proxy with a broker in its process needs them. -->
-            <exclusion><groupId>org.apache.rocketmq</groupId><artifactId>rocketmq-rocksdb</artifactId></exclusion>
+            <!-- Only a controller needs them. -->
             <exclusion><groupId>com.alipay.sofa</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.rocketmq</groupId>
+          <artifactId>rocketmq-namesrv</artifactId>
+          <version>${rocketmq.version}</version>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.rocketmq</groupId>
+          <artifactId>rocketmq-controller</artifactId>
+          <version>${rocketmq.version}</version>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
           </exclusions>
         </dependency>
       </dependencies>

@@ -71,7 +71,7 @@ public final class InsideBroker {
     }
 
     /** As in {@code bin/common.sh}: a folder that the gateway has created for its tokens is no configuration. */
-    static Path configurationFolder(Path installation, Path home) throws IOException {
+    private static Path configurationFolder(Path installation, Path home) throws IOException {
         Path own = home.resolve("conf");
         boolean isConfiguration = Files.isDirectory(own);
         if (Files.exists(own.resolve("api-tokens"))) {

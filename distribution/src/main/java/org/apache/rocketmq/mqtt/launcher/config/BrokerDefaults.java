@@ -43,10 +43,10 @@ public final class BrokerDefaults {
                 .map(addresses -> addresses.replaceFirst("[;\\s]+$", ""));
     }
 
-    /** Java joins the arguments with blanks, so a value ends at the next option. */
+    /** Java joins the arguments with blanks, so a value ends at the next option, or at a key=value, which brokers ignore. */
     private static Optional<String> option(String command, String names) {
-        Matcher found =
-                Pattern.compile(" (?:" + names + ")[ =]?(.+?)(?= --?[a-z]|$)").matcher(command);
+        Matcher found = Pattern.compile(" (?:" + names + ")[ =]?(.+?)(?= --?[a-z]| \\w+=|$)")
+                .matcher(command);
         return found.find() ? Optional.of(found.group(1)) : Optional.empty();
     }
 

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.rocketmq.client.exception.MQBrokerException;
@@ -43,6 +45,7 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
     private final Path folder;
     private final int nameServerPort;
     private final int brokerPort;
+    private final Map<String, String> environment = new HashMap<>();
     private @Nullable Process nameServer;
     private @Nullable Process broker;
 
@@ -157,13 +160,28 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
                 "-c",
                 conf.resolve(part + ".conf").toString()));
         Files.deleteIfExists(output(part));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(environment);
+        return builder.redirectErrorStream(true)
                 .redirectOutput(output(part).toFile())
                 .start();
     }
 
-    private Path output(String part) {
+    /** For the processes that start from now on. */
+    void setVariable(String name, String value) {
+        environment.put(name, value);
+    }
+
+    int brokerPort() {
+        return brokerPort;
+    }
+
+    Process broker() {
+        return Objects.requireNonNull(broker);
+    }
+
+    /** @param part {@code namesrv} or {@code broker} */
+    Path output(String part) {
         return folder.resolve(part + ".out");
     }
 

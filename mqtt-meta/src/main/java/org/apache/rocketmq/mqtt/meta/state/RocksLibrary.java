@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.apache.rocketmq.mqtt.common.runtime.HostProcess;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
@@ -23,7 +24,8 @@ final class RocksLibrary {
 
     static void load() {
         // In the folder of this variable, RocksDB uses the same file for each start.
-        if (System.getenv().getOrDefault("ROCKSDB_SHAREDLIB_DIR", "").isEmpty()) {
+        if (HostProcess.isBroker()
+                || System.getenv().getOrDefault("ROCKSDB_SHAREDLIB_DIR", "").isEmpty()) {
             loadFromTemporaryFolder();
         }
         RocksDB.loadLibrary();
@@ -33,7 +35,11 @@ final class RocksLibrary {
         try {
             Path folder = Files.createTempDirectory("rocksdb");
             try {
-                NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+                if (HostProcess.isBroker()) {
+                    PrivateRocksLibrary.load(folder);
+                } else {
+                    NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
+                }
             } finally {
                 delete(folder);
             }
