@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a gateway in the process of a broker, which it never ends. The thread in {@link #run} starts and closes the
+ * Runs a gateway in the process of a broker, which it never ends. The thread of {@link #begin} starts and closes the
  * gateway, and owns its files in {@code run/}. Any thread may call the other methods.
  */
 final class HostedLaunch {
@@ -46,8 +46,27 @@ final class HostedLaunch {
         this.error = error;
     }
 
-    /** Returns when the gateway cannot start, or is closed. */
-    void run(Supplier<Launch.Part> start) throws InterruptedException {
+    /** The returned thread ends when the gateway cannot start, or is closed. */
+    Thread begin(Supplier<Launch.Part> start) {
+        Thread thread = new Thread(new GatewayThreads(), () -> run(start), "mqtt-gateway");
+        thread.start();
+        return thread;
+    }
+
+    /** The threads of the gateway inherit this group, so their exceptions reach no handler or output of the broker. */
+    private static final class GatewayThreads extends ThreadGroup {
+
+        GatewayThreads() {
+            super("mqtt");
+        }
+
+        @Override
+        public void uncaughtException(Thread thread, Throwable fault) {
+            LOG.error("thread={} has ended with an exception", thread.getName(), fault);
+        }
+    }
+
+    private void run(Supplier<Launch.Part> start) {
         long begin = System.nanoTime();
         try {
             Files.createDirectories(folder);
@@ -59,6 +78,9 @@ final class HostedLaunch {
             report("cannot start: " + e.getMessage(), e);
         } catch (IOException e) {
             report("cannot write to " + folder + ": " + e, e);
+        } catch (InterruptedException e) {
+            report("was interrupted, and has stopped", e);
+            Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             report("has failed: " + e, e);
         } finally {

@@ -28,12 +28,12 @@ public final class InsideBroker {
     private InsideBroker() {}
 
     /**
-     * Returns when the gateway has ended. Copies of the plug-in of earlier releases call this method by its signature.
+     * Starts the gateway in the background. Copies of the plug-in of earlier releases call this method by its signature.
      *
      * @param info takes a line for the log of the broker, as does {@code error}
      */
     public static void run(Path installation, Path home, Consumer<String> info, Consumer<String> error)
-            throws IOException, InterruptedException {
+            throws IOException {
         Path conf = configurationFolder(installation, home);
         Path logback = Files.exists(conf.resolve("logback.xml")) ? conf : installation.resolve("conf");
         try {
@@ -50,7 +50,7 @@ public final class InsideBroker {
         HostedLaunch launch = new HostedLaunch(home.resolve("run"), RETRY_PAUSE, info, error);
         Launch.onBroken(launch::fail);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> launch.stop(STOP_PATIENCE), "mqtt-gateway-stop"));
-        launch.run(() -> start(conf, home));
+        launch.begin(() -> start(conf, home));
     }
 
     private static Gateway start(Path conf, Path home) {

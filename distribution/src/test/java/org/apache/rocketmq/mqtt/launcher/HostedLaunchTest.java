@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -34,7 +32,7 @@ final class HostedLaunchTest {
 
     @Test
     void stopClosesTheGatewayAndRemovesItsFiles() throws Exception {
-        Future<?> running = begin(() -> gateway);
+        Thread running = launch.begin(() -> gateway);
         assertThat(lines.take()).startsWith("ready: fake");
         assertThat(run.toFile().list()).containsExactlyInAnyOrder("gateway.ready", "gateway.broker");
 
@@ -42,19 +40,19 @@ final class HostedLaunchTest {
 
         assertThat(gateway.isClosed).isTrue();
         assertThat(run).isEmptyDirectory();
-        running.get();
+        running.join();
         assertThat(lines).isEmpty();
     }
 
     @Test
     void fatalFaultsGiveOneLineAndCloseTheGateway() throws Exception {
-        Future<?> running = begin(() -> gateway);
+        Thread running = launch.begin(() -> gateway);
         lines.take();
 
         launch.fail(new IOException("disk full"));
         launch.fail(new IOException("log closed"));
 
-        running.get();
+        running.join();
         assertThat(lines).singleElement().asString().contains("has failed", "disk full");
         assertThat(gateway.isClosed).isTrue();
     }
@@ -62,7 +60,7 @@ final class HostedLaunchTest {
     @Test
     void triesAgainUntilRocketMqAnswers() throws Exception {
         AtomicInteger tries = new AtomicInteger();
-        Future<?> running = begin(() -> {
+        Thread running = launch.begin(() -> {
             if (tries.incrementAndGet() < 4) {
                 throw StartException.unreachable("no name server", null);
             }
@@ -72,16 +70,17 @@ final class HostedLaunchTest {
         assertThat(lines.take()).isEqualTo("cannot start yet, and keeps trying: no name server");
         assertThat(lines.take()).startsWith("ready: ");
         launch.stop(Duration.ofMinutes(1));
-        running.get();
+        running.join();
     }
 
     @Test
     void failedStartLeavesTheFilesOfAnotherGateway() throws Exception {
         Path ready = Files.writeString(run.resolve("gateway.ready"), "of another");
 
-        launch.run(() -> {
-            throw StartException.folder("in use", null);
-        });
+        launch.begin(() -> {
+                    throw StartException.folder("in use", null);
+                })
+                .join();
 
         assertThat(lines).containsExactly("cannot start: in use");
         assertThat(ready).hasContent("of another");
@@ -90,23 +89,40 @@ final class HostedLaunchTest {
     @Test
     void gatewayThatHangsDoesNotKeepTheBrokerAlive() throws Exception {
         CompletableFuture<Launch.Part> hanging = new CompletableFuture<>();
-        Future<?> running = begin(hanging::join);
+        Thread running = launch.begin(hanging::join);
 
         launch.stop(Duration.ZERO);
 
         hanging.complete(gateway);
-        running.get();
+        running.join();
         assertThat(lines).singleElement().asString().startsWith("did not stop");
         assertThat(gateway.isClosed).isTrue();
     }
 
-    private Future<?> begin(Supplier<Launch.Part> start) {
-        FutureTask<HostedLaunch> task = new FutureTask<>(() -> {
-            launch.run(start);
-            return launch;
-        });
-        new Thread(task).start();
-        return task;
+    @Test
+    void exceptionInAThreadOfTheGatewayDoesNotReachTheBroker() throws Exception {
+        ThreadGroup ofBroker = new ThreadGroup("broker") {
+            @Override
+            public void uncaughtException(Thread thread, Throwable fault) {
+                lines.add("uncaught");
+            }
+        };
+        BlockingQueue<Thread> created = new LinkedBlockingQueue<>();
+        Supplier<Launch.Part> start = () -> {
+            created.add(new Thread(() -> {
+                throw new IllegalStateException("log closed");
+            }));
+            return gateway;
+        };
+        new Thread(ofBroker, () -> launch.begin(start)).start();
+        lines.take();
+
+        Thread failing = created.take();
+        failing.start();
+        failing.join();
+
+        launch.stop(Duration.ofMinutes(1));
+        assertThat(lines).isEmpty();
     }
 
     private static final class FakeGateway implements Launch.Part {
