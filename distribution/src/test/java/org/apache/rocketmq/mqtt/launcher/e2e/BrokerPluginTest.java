@@ -94,10 +94,11 @@ final class BrokerPluginTest {
     private RocketMqProcess withPlugin(String module, String... properties) throws IOException {
         Path lib = Files.createDirectory(folder.resolve("lib"));
         try (Stream<Path> jars = Files.list(Path.of("../mqtt-embedded", module, "target/lib"))) {
-            for (Path jar : Stream.concat(jars, Stream.of(PLUGIN)).toList()) {
-                Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar.toRealPath());
+            for (Path jar : jars.toList()) {
+                Files.copy(jar, lib.resolve(jar.getFileName()));
             }
         }
+        Files.createSymbolicLink(lib.resolve(PLUGIN.getFileName()), PLUGIN);
         RocketMqProcess rocketMq = new RocketMqProcess(lib, folder, properties);
         rocketMq.setVariable("MQTT_HOME", home.toString());
         rocketMq.setVariable("MQTT_AUTH", "anonymous");
