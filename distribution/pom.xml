@@ -244,6 +244,16 @@
           </exclusions>
         </dependency>
         <dependency>
+          <!-- The schemas for KubernetesSchemaTest -->
+          <groupId>io.kubernetes</groupId>
+          <artifactId>client-java-api</artifactId>
+          <version>27.0.1</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
           <!-- For Tahu, in the version of the jackson-core that RocketMQ brings -->
           <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>jackson-databind</artifactId>

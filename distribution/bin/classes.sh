@@ -26,6 +26,7 @@ archive_option() {
 
 # Options of the user for class data sharing or an AOT cache replace the archives.
 uses_archives() {
+    [ "${MAIN:-}" != front ] || return 1 # it starts rarely, and a trial run needs more memory than it does
     case "$(user_options gateway) $(user_options meta) $(user_options embedded)" in
         *-Xshare* | *Archive* | *-XX:AOT* | *ClassList*) return 1 ;;
     esac

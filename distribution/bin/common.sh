@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# The common part of mqtt.sh and meta.sh, in POSIX sh. The script that reads it has set INSTALL, the installation folder, and SCRIPT, its own name. For
+# The common part of mqtt.sh, meta.sh and front.sh, in POSIX sh. The script that reads it has set INSTALL, the installation folder, and SCRIPT, its own name. For
 # run_command it has also set ROLES, its processes with the main one first, and defined usage, launch_main and, if it has the role, start_embedded.
 
 say() { printf '%s\n' "$*"; }
@@ -76,6 +76,7 @@ newer_java_options() {
 user_options() {
     case $1 in
         embedded) own=${MQTT_EMBEDDED_JAVA_OPTS:-} ;;
+        front) own=${MQTT_FRONT_JAVA_OPTS:-} ;;
         meta) own=${MQTT_META_JAVA_OPTS:-} ;;
         *) own=${MQTT_JAVA_OPTS:-} ;;
     esac
@@ -182,6 +183,7 @@ title() {
 options_variable() {
     case $1 in
         embedded) printf MQTT_EMBEDDED_JAVA_OPTS ;;
+        front) printf MQTT_FRONT_JAVA_OPTS ;;
         meta) printf MQTT_META_JAVA_OPTS ;;
         *) printf MQTT_JAVA_OPTS ;;
     esac
@@ -240,7 +242,7 @@ launch() {
     printf '%s\n' "$PID" >"$(pid_file "$role")"
 }
 
-# launch_part ROLE CLASSPATH JVM-OPTIONS CLASS LEVEL: launches a gateway or a metadata member, with this log level for the terminal
+# launch_part ROLE CLASSPATH JVM-OPTIONS CLASS LEVEL: launches a gateway, a front or a metadata member, with this log level for the terminal
 launch_part() {
     launch "$1" "$2" "$(newer_java_options) $(common_options "$1") -Dmqtt.log.console=$5 $3" \
         -Dlogback.configurationFile="$(conf_file logback.xml)" \

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# A gateway or, with bin/meta.sh as entry point, a metadata member. Built in the folder of the unpacked archive:
+# A gateway or, with bin/meta.sh or bin/front.sh as entry point, a metadata member or a front. Built in the folder of the unpacked archive:
 #
 #     docker build -f container/Dockerfile -t rocketmq-mqtt:2.0.0 .
 
@@ -19,7 +19,7 @@ ENV MQTT_HOME=/home/mqtt
 # With an archive of the loaded classes, containers start faster.
 RUN ["/opt/rocketmq-mqtt/bin/mqtt.sh", "archive"]
 VOLUME ["/home/mqtt/data", "/home/mqtt/logs"]
-EXPOSE 1883 7001 8081 9090 9091
+EXPOSE 1883 7001 7002 8081 9090 9091 9092
 
 # The script hands signals on to Java and ends with it.
 ENTRYPOINT ["/opt/rocketmq-mqtt/bin/mqtt.sh"]

@@ -2,22 +2,8 @@
 #
 # The gateways. They need no permanent disk, because their names are those of the pods. Set MQTT_NAMESRV_ADDR to the address
 # of your RocketMQ name server.
-apiVersion: v1
-kind: Service
-metadata:
-  name: mqtt
-  labels: {app: mqtt-gateway}
-spec:
-  type: LoadBalancer
-  # With "Local", the gateway sees the address of the device; with "Cluster", that of a node. If your load balancer opens new
-  # connections, let it send the PROXY protocol header (for example with the annotation
-  # service.beta.kubernetes.io/aws-load-balancer-proxy-protocol: "*"), and add its addresses as MQTT_PROXY_FROM below.
-  externalTrafficPolicy: Local
-  selector: {app: mqtt-gateway}
-  ports:
-    - {name: mqtt, port: 1883, targetPort: mqtt}
----
-# DNS names for the pods. Gateways find each other through the metadata.
+# Fronts find the gateways by this name. It includes pods that start or stop, because a gateway itself tells the fronts
+# whether it is ready. Gateways find each other through the metadata.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,6 +15,7 @@ spec:
   selector: {app: mqtt-gateway}
   ports:
     - {name: peers, port: 7001}
+    - {name: fronts, port: 7002}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -45,7 +32,9 @@ metadata:
   name: mqtt-gateway
 spec:
   serviceName: mqtt-gateway
-  replicas: 2
+  # autoscaler.yaml sets "replicas". With a number here, each "kubectl apply" would undo its work.
+  # An update waits until the fronts have found the new pod.
+  minReadySeconds: 15
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: mqtt-gateway}
@@ -80,6 +69,13 @@ spec:
               value: "60000"
             - name: MQTT_CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: rocketmq-mqtt, key: clusterSecret}}
+            - name: MQTT_FRONT_LINK_PORT
+              value: "7002"
+            - name: MQTT_FRONT_SECRET
+              valueFrom: {secretKeyRef: {name: rocketmq-mqtt, key: frontSecret}}
+            # One event loop for each requested processor, so that their load tells how full the pod is.
+            - name: MQTT_NETTY_WORKER_THREAD_NUM
+              value: "2"
             - name: MQTT_USERNAME
               valueFrom: {secretKeyRef: {name: rocketmq-mqtt, key: username}}
             - name: MQTT_SECRET_KEY
@@ -98,6 +94,7 @@ spec:
           ports:
             - {name: mqtt, containerPort: 1883}
             - {name: peers, containerPort: 7001}
+            - {name: fronts, containerPort: 7002}
             - {name: admin, containerPort: 9090}
           # The gateway opens this port after RocketMQ and the metadata have answered.
           startupProbe:
@@ -112,10 +109,10 @@ spec:
             periodSeconds: 2
           lifecycle:
             preStop:
-              # Until the service sends no new connections to this pod.
+              # Without fronts: until the service sends no new connections to this pod.
               exec: {command: ["sleep", "5"]}
           resources:
-            requests: {cpu: "1", memory: 2Gi}
+            requests: {cpu: "2", memory: 2Gi}
             limits: {memory: 2Gi}
           volumeMounts:
             - {name: data, mountPath: /home/mqtt/data}

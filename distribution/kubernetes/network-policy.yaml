@@ -37,6 +37,26 @@ spec:
             matchLabels: {app: mqtt-gateway}
       ports:
         - {port: 7001}
+    - from:
+        - podSelector:
+            matchLabels: {app: mqtt-front}
+      ports:
+        - {port: 7002}
     # Monitoring pages and probes: allow only your monitoring and the nodes.
     - ports:
         - {port: 9090}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: mqtt-front
+spec:
+  podSelector:
+    matchLabels: {app: mqtt-front}
+  policyTypes: [Ingress]
+  ingress:
+    - ports:
+        - {port: 1883}
+    # Monitoring pages and probes: allow only your monitoring and the nodes.
+    - ports:
+        - {port: 9092}

@@ -8,6 +8,7 @@ metadata:
 type: Opaque
 stringData:
   clusterSecret: change-me-to-a-long-random-text
+  frontSecret: change-me-to-a-third-long-random-text
   adminToken: change-me-to-another-long-random-text
   username: change-me
   secretKey: change-me

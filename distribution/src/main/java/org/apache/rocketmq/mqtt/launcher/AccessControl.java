@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.net.InetAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -59,7 +63,17 @@ final class AccessControl {
             chain.then("plugin", Plugin.load(own, Authenticator.class), false);
         } else if (method instanceof AccessSettings.Anonymous) {
             chain.then("anonymous", new AnonymousAuthenticator(), false);
+        } else if (method instanceof AccessSettings.LocalAnonymous) {
+            chain.then("anonymous", AccessControl::acceptLocal, false);
         }
+    }
+
+    private static CompletionStage<Authenticator.Verdict> acceptLocal(Authenticator.Credentials client) {
+        InetAddress address = Network.addressOf(client.remoteAddress());
+        return CompletableFuture.completedStage(
+                address != null && address.isLoopbackAddress()
+                        ? new Authenticator.Accepted("")
+                        : new Authenticator.Abstained());
     }
 
     /**

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
@@ -29,6 +32,7 @@ public final class Gateway implements Launch.Part {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+    private static final long READINESS_MILLIS = 100;
 
     private final AnnotationConfigApplicationContext context;
     private final Settings settings;
@@ -61,6 +65,9 @@ public final class Gateway implements Launch.Part {
             MqttServer server = context.getBean(MqttServer.class);
             state.servesClients(server.clients(), server.subscriptions());
             context.getBean(DeviceFeatures.class).serve(server);
+            settings.fronts()
+                    .ifPresent(link -> state.servesFronts(Listening.text(
+                            Listening.acceptFronts(server, link, settings.listen(), gateway.watchReadiness()))));
             state.serve(
                     gateway.urls(settings.connect().listeners()),
                     gateway.urls(settings.amqp().listeners()));
@@ -72,6 +79,17 @@ public final class Gateway implements Launch.Part {
             beans.destroySingletons();
             throw e;
         }
+    }
+
+    /** Event loops ask for it often, so they get the result of a regular check. */
+    private BooleanSupplier watchReadiness() {
+        GatewayPages pages = context.getBean(GatewayPages.class);
+        AtomicBoolean isReady = new AtomicBoolean();
+        Scheduler.RepeatingTask unused = context.getBean("scheduler", ThreadScheduler.class)
+                .every(
+                        READINESS_MILLIS,
+                        () -> isReady.set(pages.shortReadiness().ready()));
+        return isReady::get;
     }
 
     private static Class<?> extension(String name) {
@@ -102,11 +120,9 @@ public final class Gateway implements Launch.Part {
 
     private String url(Listener listener, InetSocketAddress at) {
         if (settings.amqp().listeners().contains(listener)) {
-            return (listener.tls() == null ? "amqp://" : "amqps://") + text(at);
+            return (listener.tls() == null ? "amqp://" : "amqps://") + Listening.text(at);
         }
-        String path = listener.webSocketPath();
-        String shown = path == null ? "" : path.equals(Listener.ANY_PATH) ? "/mqtt" : path; // the usual path of clients
-        return listener.scheme() + "://" + text(at) + shown;
+        return Listening.mqttUrl(listener, at);
     }
 
     public InetSocketAddress adminAddress() {
@@ -123,10 +139,11 @@ public final class Gateway implements Launch.Part {
     @Override
     public String summary() {
         GatewayState state = context.getBean(GatewayState.class);
-        return "mqtt " + String.join(" ", state.mqttUrls()) + ", admin "
-                + settings.admin().scheme() + "://" + text(adminAddress()) + ", rocketmq "
+        return "mqtt " + state.mqttText() + ", admin "
+                + settings.admin().scheme() + "://" + Listening.text(adminAddress()) + ", rocketmq "
                 + String.join(";", settings.store().nameServers())
-                + (state.amqpUrls().isEmpty() ? "" : ", amqp " + String.join(" ", state.amqpUrls()));
+                + (state.amqpUrls().isEmpty() ? "" : ", amqp " + String.join(" ", state.amqpUrls()))
+                + state.frontAddress().map(address -> ", fronts " + address).orElse("");
     }
 
     @Override
@@ -148,7 +165,8 @@ public final class Gateway implements Launch.Part {
     /** For {@code bin/mqttctl}, which reads this line. The last value may contain blanks. */
     private String apiAccess() {
         InetSocketAddress address = adminAddress();
-        String host = address.getAddress().isAnyLocalAddress() ? "127.0.0.1:" + address.getPort() : text(address);
+        String host =
+                address.getAddress().isAnyLocalAddress() ? "127.0.0.1:" + address.getPort() : Listening.text(address);
         return "api " + settings.admin().scheme() + "://" + host + " token "
                 + context.getBean(LocalToken.class).file()
                 + settings.admin()
@@ -161,13 +179,6 @@ public final class Gateway implements Launch.Part {
         List<String> all = new ArrayList<>(settings.warnings());
         all.addAll(settings.hostWarnings());
         return all;
-    }
-
-    /** The JDK prints {@code 0.0.0.0} as an IPv6 address. */
-    static String text(InetSocketAddress address) {
-        InetAddress host = address.getAddress();
-        String name = host.isAnyLocalAddress() ? "0.0.0.0" : host.getHostAddress();
-        return (name.contains(":") ? "[" + name + "]" : name) + ":" + address.getPort();
     }
 
     public static void main(String[] args) throws InterruptedException {

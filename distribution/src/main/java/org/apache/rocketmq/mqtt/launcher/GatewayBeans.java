@@ -58,6 +58,7 @@ import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.access.TopicLimits;
 import org.apache.rocketmq.mqtt.cs.auth.AuthenticatorChain;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
+import org.apache.rocketmq.mqtt.cs.net.LoopCpuTime;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
@@ -497,6 +498,7 @@ class GatewayBeans {
                 deviceFeatures.ports(),
                 settings.devices().autoSubscriptions());
         server.observe(traffic);
+        LoopCpuTime.measure(clientLoops, ports.meters());
         stage.guardedBy(server::guardStatus);
         stage.servesGroups(server::groupStatus);
         peering.follow(nodes);

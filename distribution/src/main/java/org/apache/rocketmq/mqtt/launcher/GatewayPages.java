@@ -40,7 +40,7 @@ record GatewayPages(
     }
 
     private Readiness ownReadiness() {
-        return stage.urls().isEmpty()
+        return stage.isStarting()
                 ? Readiness.notYet("starting")
                 : Readiness.of(stage.isDraining(), durable.metadata().isReady(), true);
     }
@@ -53,11 +53,12 @@ record GatewayPages(
         MetadataQueries.Known known = queries.ask();
         List<String> lines = new ArrayList<>(List.of(
                 "version " + Version.text(),
-                stage.urls().isEmpty() ? "mqtt not open yet" : "mqtt " + String.join(" ", stage.mqttUrls()),
+                "mqtt " + stage.mqttText(),
                 stage.guard(),
                 "rocketmq " + (brokerReadiness().ready() ? "ready" : "not ready"),
                 durable.metadata().status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
+        stage.frontAddress().ifPresent(address -> lines.add("fronts " + address));
         if (!stage.amqpUrls().isEmpty()) {
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
@@ -17,6 +18,8 @@ final class GatewayState {
     private volatile Supplier<String> guard = () -> "connections=0";
     private volatile Supplier<List<String>> groups = List::of;
     private volatile @Nullable Served served;
+    private volatile @Nullable String frontAddress;
+    private volatile boolean started;
     private volatile boolean draining;
 
     private record Urls(List<String> mqtt, List<String> amqp) {}
@@ -26,6 +29,19 @@ final class GatewayState {
     /** Clients can connect to these addresses from now on. */
     void serve(List<String> mqttUrls, List<String> amqpUrls) {
         urls = new Urls(mqttUrls, amqpUrls);
+        started = true;
+    }
+
+    boolean isStarting() {
+        return !started;
+    }
+
+    void servesFronts(String address) {
+        frontAddress = address;
+    }
+
+    Optional<String> frontAddress() {
+        return Optional.ofNullable(frontAddress);
     }
 
     /** The addresses for MQTT, then those for AMQP; empty during the start. */
@@ -34,8 +50,12 @@ final class GatewayState {
         return Stream.concat(now.mqtt.stream(), now.amqp.stream()).toList();
     }
 
-    List<String> mqttUrls() {
-        return urls.mqtt;
+    /** Where clients of MQTT connect, for operators. */
+    String mqttText() {
+        if (isStarting()) {
+            return "not open yet";
+        }
+        return urls.mqtt.isEmpty() ? "through fronts" : String.join(" ", urls.mqtt);
     }
 
     List<String> amqpUrls() {

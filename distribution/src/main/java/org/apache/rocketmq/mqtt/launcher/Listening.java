@@ -2,17 +2,23 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.launcher.config.AmqpChoice;
+import org.apache.rocketmq.mqtt.launcher.config.LinkSettings;
+import org.apache.rocketmq.mqtt.launcher.config.ListenSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
-/** Opens the listeners for clients. */
+/** Opens the listeners for clients and fronts, and describes their addresses. */
 final class Listening {
 
     private Listening() {}
@@ -51,18 +57,49 @@ final class Listening {
 
     /** @throws StartException with the setting to change, if an address cannot be bound */
     static void start(MqttServer server, Settings settings) {
+        start(server::start, server::addresses, settings.listeners(), settings.listen());
+    }
+
+    static void start(
+            Runnable binding,
+            Supplier<Map<String, InetSocketAddress>> addresses,
+            List<Listener> listeners,
+            ListenSettings settings) {
         try {
-            server.start();
+            binding.run();
         } catch (GatewayException e) {
             if (!StartException.isUnbound(e)) {
                 throw e;
             }
-            Set<String> bound = server.addresses().keySet();
-            Listener failed = settings.listeners().stream()
+            Set<String> bound = addresses.get().keySet();
+            Listener failed = listeners.stream()
                     .filter(listener -> !bound.contains(listener.name()))
                     .findFirst() // the server binds them in this order
                     .orElseThrow(() -> e);
-            throw StartException.unbound(settings.listen(), new InetSocketAddress(failed.host(), failed.port()), e);
+            throw StartException.unbound(settings, new InetSocketAddress(failed.host(), failed.port()), e);
         }
+    }
+
+    /** Returns the address of the port for fronts. @throws StartException as {@link #start} does */
+    static InetSocketAddress acceptFronts(
+            MqttServer server, LinkSettings link, ListenSettings settings, BooleanSupplier isReady) {
+        try {
+            return server.acceptFronts(link.address(), link.security(), isReady);
+        } catch (GatewayException e) {
+            throw StartException.isUnbound(e) ? StartException.unbound(settings, link.address(), e) : e;
+        }
+    }
+
+    static String mqttUrl(Listener listener, InetSocketAddress at) {
+        String path = listener.webSocketPath();
+        String shown = path == null ? "" : path.equals(Listener.ANY_PATH) ? "/mqtt" : path; // the usual path of clients
+        return listener.scheme() + "://" + text(at) + shown;
+    }
+
+    /** The JDK prints {@code 0.0.0.0} as an IPv6 address. */
+    static String text(InetSocketAddress address) {
+        InetAddress host = address.getAddress();
+        String name = host.isAnyLocalAddress() ? "0.0.0.0" : host.getHostAddress();
+        return (name.contains(":") ? "[" + name + "]" : name) + ":" + address.getPort();
     }
 }

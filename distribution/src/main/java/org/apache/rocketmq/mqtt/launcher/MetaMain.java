@@ -133,7 +133,7 @@ public final class MetaMain implements Launch.Part {
         return "meta " + settings.member().self() + ", members "
                 + String.join(",", settings.member().members()) + ", admin "
                 + settings.admin().scheme() + "://"
-                + Gateway.text(adminAddress());
+                + Listening.text(adminAddress());
     }
 
     @Override

@@ -29,7 +29,7 @@ record SelfReport(
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
-        long connections = stage.urls().isEmpty() ? 0 : stage.clients().count();
+        long connections = stage.isStarting() ? 0 : stage.clients().count();
         boolean isDrained = stage.isDraining() && connections == 0;
         return new GatewayReport(
                 name,

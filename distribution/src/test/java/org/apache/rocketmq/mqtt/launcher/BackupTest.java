@@ -176,7 +176,7 @@ final class BackupTest {
     }
 
     private static MqttClient client(Gateway gateway, String id) throws MqttException {
-        return new MqttClient("tcp://" + Gateway.text(gateway.mqttAddress()), id, new MemoryPersistence());
+        return new MqttClient("tcp://" + Listening.text(gateway.mqttAddress()), id, new MemoryPersistence());
     }
 
     private static MqttConnectOptions alice() {
@@ -199,7 +199,7 @@ final class BackupTest {
     }
 
     private static HttpRequest.Builder request(Gateway gateway, String path, String token) {
-        return HttpRequest.newBuilder(URI.create("http://" + Gateway.text(gateway.adminAddress()) + "/api/v1" + path))
+        return HttpRequest.newBuilder(URI.create("http://" + Listening.text(gateway.adminAddress()) + "/api/v1" + path))
                 .header("Authorization", "Bearer " + token);
     }
 

@@ -24,6 +24,9 @@ public record AccessSettings(List<Method> methods) {
 
     public record Anonymous() implements Method {}
 
+    /** As {@link Anonymous}, for clients with a loopback address. */
+    public record LocalAnonymous() implements Method {}
+
     public record Hmac(String username, String secretKey) implements Method {
         @Override
         public String toString() {
@@ -48,6 +51,19 @@ public record AccessSettings(List<Method> methods) {
             method(checked, name).ifPresent(methods::add);
         }
         return new AccessSettings(methods);
+    }
+
+    /** A gateway for trials listens only on loopback, so it needs no passwords. Its front must not open it to others. */
+    static AccessSettings ofTrialWithFront(Validation checked) {
+        List<Method> methods = of(checked).methods;
+        if (methods.contains(new Anonymous())) {
+            checked.warn(
+                    checked.where(AuthKeys.AUTH)
+                            + ": anonymous: with --embedded, only for clients on 127.0.0.1 (expected: another method for other hosts)");
+        }
+        return new AccessSettings(methods.stream()
+                .map(each -> each instanceof Anonymous ? new LocalAnonymous() : each)
+                .toList());
     }
 
     /** Empty if a key that the method needs is missing or wrong. */

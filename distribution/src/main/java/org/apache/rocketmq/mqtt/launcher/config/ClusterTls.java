@@ -30,6 +30,11 @@ final class ClusterTls {
                 first(checked, ClusterKeys.PEER_TLS_TRUST, MetaKeys.TLS_TRUST));
     }
 
+    /** Between fronts and gateways. */
+    static Optional<TlsFiles> ofFronts(Validation checked) {
+        return files(checked, FrontKeys.TLS, FrontKeys.TLS_CERTIFICATE, FrontKeys.TLS_KEY, FrontKeys.TLS_TRUST);
+    }
+
     /** For HTTPS. Clients show no certificate, so no authority is needed. */
     static Optional<TlsFiles> ofAdmin(Validation checked) {
         return files(checked, AdminKeys.TLS, AdminKeys.TLS_CERTIFICATE, AdminKeys.TLS_KEY, AdminKeys.TLS_CERTIFICATE);

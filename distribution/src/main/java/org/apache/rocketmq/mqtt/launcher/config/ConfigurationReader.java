@@ -31,6 +31,7 @@ public final class ConfigurationReader {
             "MQTT_HOME",
             "MQTT_JAVA_OPTS",
             "MQTT_META_JAVA_OPTS",
+            "MQTT_FRONT_JAVA_OPTS",
             "MQTT_START_TIMEOUT",
             EMBEDDED,
             EMBEDDED_READY_FILE,

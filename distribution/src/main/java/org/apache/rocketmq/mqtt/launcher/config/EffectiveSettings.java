@@ -32,11 +32,13 @@ public record EffectiveSettings(List<Entry> entries, List<CertificateFile> certi
         for (Key<String> key : List.of(
                 AdminKeys.TLS_CERTIFICATE,
                 ClusterKeys.PEER_TLS_CERTIFICATE,
+                FrontKeys.TLS_CERTIFICATE,
                 MetaKeys.TLS_CERTIFICATE,
                 RocketMqKeys.TLS_CERTIFICATE)) {
             checked.path(key).ifPresent(file -> files.add(new CertificateFile(key.name(), file, false)));
         }
-        for (Key<String> key : List.of(ClusterKeys.PEER_TLS_TRUST, MetaKeys.TLS_TRUST, RocketMqKeys.TLS_TRUST)) {
+        for (Key<String> key :
+                List.of(ClusterKeys.PEER_TLS_TRUST, FrontKeys.TLS_TRUST, MetaKeys.TLS_TRUST, RocketMqKeys.TLS_TRUST)) {
             checked.path(key).ifPresent(file -> files.add(new CertificateFile(key.name(), file, true)));
         }
         return new EffectiveSettings(

@@ -19,6 +19,7 @@ final class Keys {
             AdminKeys.MONITORING,
             ClusterKeys.GATEWAYS,
             ClusterKeys.PEER_TLS_FILES,
+            FrontKeys.FRONTS,
             MetaKeys.METADATA,
             MetaKeys.MEMBER,
             MetaKeys.META_TLS_FILES,

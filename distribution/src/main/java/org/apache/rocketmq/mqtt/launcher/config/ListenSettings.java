@@ -36,13 +36,14 @@ public record ListenSettings(List<Entry> entries) {
     }
 
     static ListenSettings ofGateway(
-            Validation checked, List<Listener> listeners, AdminSettings admin, Optional<PeerSettings> peers) {
-        List<Entry> entries = new ArrayList<>();
-        for (Listener each : listeners) {
-            Key<?> port = ListenerSettings.keyOf(checked, each);
-            Key<?> host = port.equals(ListenerKeys.LISTENERS) ? port : ListenerKeys.BIND_ADDRESS;
-            entries.add(entry(checked, new InetSocketAddress(each.host(), each.port()), host, port));
-        }
+            Validation checked,
+            List<Listener> listeners,
+            AdminSettings admin,
+            Optional<PeerSettings> peers,
+            Optional<LinkSettings> fronts) {
+        List<Entry> entries = entries(checked, listeners);
+        fronts.ifPresent(link ->
+                entries.add(entry(checked, link.address(), LinkSettings.hostKey(checked), FrontKeys.LINK_PORT)));
         entries.add(entry(checked, admin.address(), AdminKeys.ADDRESS, AdminKeys.PORT));
         peers.map(set -> new InetSocketAddress(set.host(), set.port()))
                 .ifPresent(address ->
@@ -55,6 +56,22 @@ public record ListenSettings(List<Entry> entries) {
         return new ListenSettings(List.of(
                 entry(checked, address, MetaKeys.SELF, MetaKeys.SELF),
                 entry(checked, admin.address(), MetaKeys.EXPORTER_ADDRESS, MetaKeys.EXPORTER_PORT)));
+    }
+
+    static ListenSettings ofFront(Validation checked, List<Listener> listeners, AdminSettings admin) {
+        List<Entry> entries = entries(checked, listeners);
+        entries.add(entry(checked, admin.address(), AdminKeys.ADDRESS, FrontKeys.EXPORTER_PORT));
+        return new ListenSettings(entries);
+    }
+
+    private static List<Entry> entries(Validation checked, List<Listener> listeners) {
+        List<Entry> entries = new ArrayList<>();
+        for (Listener each : listeners) {
+            Key<?> port = ListenerSettings.keyOf(checked, each);
+            Key<?> host = port.equals(ListenerKeys.LISTENERS) ? port : ListenerKeys.BIND_ADDRESS;
+            entries.add(entry(checked, new InetSocketAddress(each.host(), each.port()), host, port));
+        }
+        return entries;
     }
 
     private static Entry entry(Validation checked, InetSocketAddress address, Key<?> host, Key<?> port) {

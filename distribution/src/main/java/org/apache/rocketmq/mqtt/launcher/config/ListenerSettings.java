@@ -54,8 +54,19 @@ final class ListenerSettings {
 
     static ListenerSettings of(Validation checked) {
         ListenerSettings settings = new ListenerSettings(checked);
-        settings.read();
+        settings.read(checked.get(FrontKeys.LINK_PORT).isEmpty());
         return settings;
+    }
+
+    /** The listeners for MQTT. Those for AMQP belong to a gateway with the same configuration. */
+    static List<Listener> ofFront(Validation checked) {
+        ListenerSettings settings = new ListenerSettings(checked);
+        settings.read(true);
+        if (!settings.amqp.isEmpty() && checked.get(FrontKeys.LINK_PORT).isEmpty()) {
+            checked.warn(checked.where(keyOf(checked, settings.amqp.get(0)))
+                    + ": a front does not serve AMQP (expected: this listener at the gateways)");
+        }
+        return settings.configuredForMqtt();
     }
 
     /** The configured listeners of both protocols. */
@@ -63,7 +74,12 @@ final class ListenerSettings {
         return listeners;
     }
 
+    /** Those that the gateway opens for MQTT: none if it shares its configuration with a front. */
     List<Listener> mqtt() {
+        return checked.isSet(FrontKeys.GATEWAYS) ? List.of() : configuredForMqtt();
+    }
+
+    private List<Listener> configuredForMqtt() {
         return listeners.stream().filter(each -> !amqp.contains(each)).toList();
     }
 
@@ -95,12 +111,12 @@ final class ListenerSettings {
                 .orElse(ListenerKeys.LISTENERS);
     }
 
-    private void read() {
+    private void read(boolean needsMqtt) {
         int before = checked.faults();
         USUAL.forEach(this::addOnBindAddress);
         List<String> more = Syntax.split(checked.get(ListenerKeys.LISTENERS), ",");
         more.forEach(this::addNamed);
-        if (mqtt().isEmpty() && checked.faults() == before) {
+        if (needsMqtt && configuredForMqtt().isEmpty() && checked.faults() == before) {
             checked.fault(ListenerKeys.MQTT_PORT, "off", "a port, because there is no other listener for MQTT");
         }
         if (checked.faults() == before) {

@@ -22,6 +22,7 @@ final class SecretFiles {
             ListenerKeys.TLS_KEY,
             RocketMqKeys.TLS_KEY,
             ClusterKeys.PEER_TLS_KEY,
+            FrontKeys.TLS_KEY,
             MetaKeys.TLS_KEY,
             AdminKeys.TLS_KEY,
             AuthKeys.PLUGIN_FILE,
@@ -33,6 +34,7 @@ final class SecretFiles {
             AclKeys.FILE,
             AdminKeys.API_TOKENS,
             ClusterKeys.PEER_TLS_TRUST,
+            FrontKeys.TLS_TRUST,
             MetaKeys.TLS_TRUST);
 
     private SecretFiles() {}

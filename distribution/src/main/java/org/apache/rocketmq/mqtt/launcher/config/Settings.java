@@ -38,6 +38,7 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
  * @param embeddedReadyFile what the embedded RocketMQ writes when it is ready; empty: there is none
  * @param listen all addresses on which the gateway listens
  * @param peers how to reach the other gateways; empty: this gateway is alone
+ * @param fronts empty: the gateway accepts no fronts
  * @param events what the gateway publishes about its clients and itself
  * @param extension Spring configuration class with beans that replace parts of the gateway
  * @param warnings lines to log at start
@@ -60,6 +61,7 @@ public record Settings(
         Optional<String> extension,
         List<String> warnings,
         List<String> hostWarnings,
+        Optional<LinkSettings> fronts,
         DeviceSettings devices,
         AmqpChoice amqp,
         EffectiveSettings effective) {
@@ -99,6 +101,7 @@ public record Settings(
                 extension,
                 warnings,
                 hostWarnings,
+                Optional.empty(),
                 DeviceSettings.defaults(),
                 AmqpChoice.OFF,
                 EffectiveSettings.UNKNOWN);
@@ -152,7 +155,11 @@ public record Settings(
         ClusterAccess.Tls brokerTls = ClusterTls.ofBrokers(checked);
         AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, AdminKeys.PORT);
         Optional<TlsFiles> metaTls = ClusterTls.ofMetadata(checked);
-        AccessSettings access = AccessSettings.of(checked);
+        Optional<LinkSettings> fronts = LinkSettings.of(checked);
+        boolean isTrial =
+                !environment.getOrDefault(ConfigurationReader.EMBEDDED, "").isEmpty();
+        AccessSettings access =
+                isTrial && fronts.isPresent() ? AccessSettings.ofTrialWithFront(checked) : AccessSettings.of(checked);
         Optional<PeerSettings> peers = ClusterSettings.of(checked);
         ListenerSettings listeners = ListenerSettings.of(checked);
         SecretFiles.check(checked, privateKeys(listeners.all()));
@@ -172,7 +179,7 @@ public record Settings(
                 Optional.ofNullable(environment.get(ConfigurationReader.EMBEDDED_READY_FILE))
                         .map(Path::of),
                 metadata(checked, metaTls),
-                ListenSettings.ofGateway(checked, listeners.all(), admin, peers),
+                ListenSettings.ofGateway(checked, listeners.all(), admin, peers, fronts),
                 peers,
                 connect(checked, listeners.mqtt()),
                 access,
@@ -183,10 +190,9 @@ public record Settings(
                 checked.find(ClusterKeys.EXTENSION),
                 checked.warnings(),
                 hostWarnings(checked, environment),
+                fronts,
                 devices,
-                listeners.amqp(!environment
-                        .getOrDefault(ConfigurationReader.EMBEDDED, "")
-                        .isEmpty()),
+                listeners.amqp(isTrial),
                 EffectiveSettings.of(checked));
     }
 
@@ -197,14 +203,14 @@ public record Settings(
     }
 
     /** Few hosts allow the default of {@code maxConn}, and few gateways need it. So only a low limit is reported. */
-    private static List<String> hostWarnings(Validation checked, Map<String, String> environment) {
+    static List<String> hostWarnings(Validation checked, Map<String, String> environment) {
         int wanted = checked.get(LimitKeys.MAX_CONNECTIONS);
         int usual = environment.containsKey(ConfigurationReader.EMBEDDED) ? CONNECTIONS_OF_A_TRIAL : USUAL_CONNECTIONS;
         int needed = checked.isSet(LimitKeys.MAX_CONNECTIONS) ? wanted : usual;
         return OpenFiles.ofProcess().warning(wanted, needed).stream().toList();
     }
 
-    private static List<Path> privateKeys(List<Listener> listeners) {
+    static List<Path> privateKeys(List<Listener> listeners) {
         return listeners.stream()
                 .map(Listener::tls)
                 .filter(Objects::nonNull)
@@ -294,7 +300,7 @@ public record Settings(
                 checked.get(AclKeys.PRIVATE_P2P));
     }
 
-    private static ConnectSettings connect(Validation checked, List<Listener> listeners) {
+    static ConnectSettings connect(Validation checked, List<Listener> listeners) {
         int loops = checked.get(LimitKeys.EVENT_LOOPS);
         ConnectSettings.Builder settings = ConnectSettings.builder();
         settings.listeners = listeners;

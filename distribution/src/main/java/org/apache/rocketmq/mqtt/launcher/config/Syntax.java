@@ -152,6 +152,12 @@ record Syntax<T>(String expectation, Function<String, Optional<T>> parser) {
                 text -> !text.isEmpty() && text.chars().noneMatch(c -> c == '/' || c == '"' || Blanks.is((char) c)));
     }
 
+    static Syntax<String> hostOrNone() {
+        return texts(
+                host().expectation() + "; or empty",
+                text -> text.isEmpty() || host().parse(text).isPresent());
+    }
+
     static Syntax<String> topic() {
         return texts("a RocketMQ topic name: letters, digits, %, |, _ or -; at most 127", Syntax::isTopic);
     }

@@ -36,6 +36,7 @@ final class DeploymentExamplesTest {
             "metadata.name", "pod-0",
             "status.podIP", "127.0.0.1",
             "clusterSecret", "a secret of sixteen or more",
+            "frontSecret", "a secret of fronts and gateways",
             "adminToken", "a token of sixteen or more",
             "username", "devices",
             "secretKey", "a key");
@@ -93,6 +94,37 @@ final class DeploymentExamplesTest {
     }
 
     @Test
+    void frontPodFitsTheGateways() throws IOException {
+        FrontProcessSettings settings = FrontProcessSettings.load(NO_FILES, NO_FILES, environment(pod("front.yaml")));
+        LinkSettings link = Settings.load(NO_FILES, NO_FILES, environment(pod("gateway.yaml")))
+                .fronts()
+                .orElseThrow();
+
+        assertThat(settings.front().gateways())
+                .containsExactly("mqtt-gateway:" + link.address().getPort());
+        assertThat(settings.front().security()).isEqualTo(link.security());
+    }
+
+    @Test
+    void adapterDerivesTheMetricsOfTheAutoscalerFromThoseOfGateways() throws IOException {
+        String adapter = Files.readString(Path.of("monitoring/prometheus-adapter.yml"));
+        String offered = Files.readString(Path.of("../docs/metrics.md"));
+
+        assertThat(names("metric: \\{name: (\\w+)", Files.readString(Path.of("kubernetes/autoscaler.yaml"))))
+                .isNotEmpty()
+                .isEqualTo(names("as: (\\w+)", adapter));
+        assertThat(names("(mqtt_\\w+)\\{", adapter)).isNotEmpty().isSubsetOf(names("`(mqtt_\\w+)`", offered));
+    }
+
+    private static List<String> names(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+    }
+
+    @Test
     void memberPodBelongsToItsGroup() throws IOException {
         Configuration said = ConfigurationReader.read(NO_FILES, environment(pod("meta.yaml")));
 
@@ -144,7 +176,7 @@ final class DeploymentExamplesTest {
 
     @Test
     void kubernetesServiceKeepsTheAddressesOfClients() throws IOException {
-        assertThat(documents(Path.of("kubernetes/gateway.yaml")))
+        assertThat(documents(Path.of("kubernetes/service.yaml")))
                 .filteredOn(document ->
                         "LoadBalancer".equals(map(document.get("spec")).get("type")))
                 .singleElement()
@@ -202,7 +234,7 @@ final class DeploymentExamplesTest {
         return Optional.ofNullable(REFERENCES.get(String.valueOf(reference))).orElseThrow();
     }
 
-    private static List<Map<?, ?>> documents(Path file) throws IOException {
+    static List<Map<?, ?>> documents(Path file) throws IOException {
         Iterable<Object> loaded = new Yaml(new SafeConstructor(new LoaderOptions())).loadAll(Files.readString(file));
         return StreamSupport.stream(loaded.spliterator(), false)
                 .<Map<?, ?>>map(DeploymentExamplesTest::map)

@@ -19,4 +19,12 @@ record AdminPage(int status, String text) {
                         BodyHandlers.ofString());
         return new AdminPage(response.statusCode(), response.body());
     }
+
+    /** The sum of the metrics whose lines begin with this text. */
+    static double sum(String metrics, String beginning) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(beginning))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .sum();
+    }
 }

@@ -104,11 +104,7 @@ public final class GatewayUnderTest implements AutoCloseable {
 
     /** The sum of the lines in {@code /metrics} that begin with this text; 0 if there is none. */
     double metric(String beginning) throws IOException, InterruptedException {
-        return admin("/metrics")
-                .lines()
-                .filter(line -> line.startsWith(beginning))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .sum();
+        return AdminPage.sum(admin("/metrics"), beginning);
     }
 
     /** The text of a monitoring page. */

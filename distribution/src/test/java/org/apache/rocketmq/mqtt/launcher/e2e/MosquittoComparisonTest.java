@@ -5,20 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.mqtt.common.compare.Campaign;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The short run of the comparison; mqtt-bench/differences.sh is the long one. See docs/differences.md. */
 @ExtendWith(GatewayExtension.class)
 final class MosquittoComparisonTest {
 
     private static final int PROGRAMS = 60;
+    private static final int PROGRAMS_AT_A_FRONT = 20;
     private static final int LANES = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -29,16 +34,35 @@ final class MosquittoComparisonTest {
 
     @Test
     void generatedProgramsShowOnlyListedDifferences(GatewayUnderTest gateway) throws IOException {
+        compare(gateway.address(), PROGRAMS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFrontAddsNoDifference(boolean movesAfterEachPacket) throws Exception {
+        try (FrontUnderTest front = new FrontUnderTest(
+                        Map.of("MQTT_MOVE_AFTER_EACH_PACKET", Boolean.toString(movesAfterEachPacket)));
+                GatewayUnderTest gateway = GatewayUnderTest.beside(RocketMqUnderTest.nameServer(), front.keysOf(0))) {
+            front.awaitMetric("mqtt_front_gateways", 1);
+
+            compare(front.address("mqtt"), PROGRAMS_AT_A_FRONT);
+
+            assertThat(gateway.metric("mqtt_moves_total{result=\"arrived\"}") > 0)
+                    .isEqualTo(movesAfterEachPacket);
+        }
+    }
+
+    private static void compare(InetSocketAddress server, int programs) throws IOException {
         try (Mosquitto mosquitto = Mosquitto.start();
-                Campaign campaign = new Campaign(
-                        new Campaign.Servers(mosquitto.address(), List.of(gateway.address())), LANES, PATIENCE)) {
-            Campaign.Result result = campaign.compare(PROGRAMS, ProgramGenerator::generate, 1, System.err::println);
+                Campaign campaign =
+                        new Campaign(new Campaign.Servers(mosquitto.address(), List.of(server)), LANES, PATIENCE)) {
+            Campaign.Result result = campaign.compare(programs, ProgramGenerator::generate, 1, System.err::println);
 
             assertThat(campaign.shrink(result.failures(), 1))
                     .extracting(failure -> failure.describe(1))
                     .isEmpty();
-            assertThat(result.programs()).isEqualTo(PROGRAMS);
-            assertThat(result.deliveries()).isGreaterThan(10L * PROGRAMS);
+            assertThat(result.programs()).isEqualTo(programs);
+            assertThat(result.deliveries()).isGreaterThan(10L * programs);
         }
     }
 }

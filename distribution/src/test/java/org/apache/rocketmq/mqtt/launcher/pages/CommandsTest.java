@@ -22,7 +22,7 @@ final class CommandsTest {
     private static final String USER = "alice";
 
     @ParameterizedTest
-    @ValueSource(strings = {"mqtt.sh", "meta.sh"})
+    @ValueSource(strings = {"mqtt.sh", "meta.sh", "front.sh"})
     void everyCommandAndOptionIsInTheHelpOfItsScript(String script) throws Exception {
         Pattern command = Pattern.compile("bin/" + Pattern.quote(script) + "((?: [-a-z]+)+)");
         Set<String> used = new TreeSet<>();

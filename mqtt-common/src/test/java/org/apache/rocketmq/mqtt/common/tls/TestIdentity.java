@@ -51,13 +51,17 @@ public final class TestIdentity {
     }
 
     KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
+        return keys().getKeyManagers();
+    }
+
+    public KeyManagerFactory keys() throws GeneralSecurityException, IOException {
         char[] password = "changeit".toCharArray();
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         store.setKeyEntry("own", key, password, new X509Certificate[] {certificate});
         KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         factory.init(store, password);
-        return factory.getKeyManagers();
+        return factory;
     }
 
     static String pem(X509Certificate certificate) {

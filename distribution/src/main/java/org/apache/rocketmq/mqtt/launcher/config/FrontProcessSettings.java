@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.config;
+
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
+import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+
+/** Settings of a front and its monitoring pages, with warnings to log at start. */
+public record FrontProcessSettings(
+        FrontSettings front, AdminSettings admin, ListenSettings listen, List<String> warnings) {
+    /** @throws ConfigurationException with all faults */
+    public static FrontProcessSettings load(Path directory, Path home, Map<String, String> environment) {
+        Validation checked = new Validation(directory, home, environment);
+        Optional<InetAddress> unused = checked.address(ListenerKeys.BIND_ADDRESS);
+        List<Listener> listeners = ListenerSettings.ofFront(checked);
+        List<String> gateways = gateways(checked);
+        Optional<LinkSecurity> security = LinkSettings.security(checked);
+        AdminSettings admin = AdminSettings.of(checked, AdminKeys.ADDRESS, FrontKeys.EXPORTER_PORT);
+        SecretFiles.check(checked, Settings.privateKeys(listeners));
+        checked.finish();
+        warnOfPlainLinks(checked, listeners, gateways);
+        Settings.hostWarnings(checked, environment).forEach(checked::warn);
+        return new FrontProcessSettings(
+                new FrontSettings(Settings.connect(checked, listeners), gateways, security.orElseThrow()),
+                admin,
+                ListenSettings.ofFront(checked, listeners, admin),
+                checked.warnings());
+    }
+
+    /** Their names need no address yet, because gateways may start later. */
+    private static List<String> gateways(Validation checked) {
+        List<String> gateways = checked.get(FrontKeys.GATEWAYS);
+        String expected = "host and frontLinkPort of each gateway, such as 127.0.0.1:7002";
+        if (gateways.isEmpty()) {
+            checked.missing(FrontKeys.GATEWAYS, expected);
+        }
+        gateways.stream()
+                .filter(text ->
+                        HostAndPort.parse(text).filter(at -> at.port() > 0).isEmpty())
+                .forEach(text -> checked.fault(FrontKeys.GATEWAYS, text, expected));
+        return gateways;
+    }
+
+    private static void warnOfPlainLinks(Validation checked, List<Listener> listeners, List<String> gateways) {
+        if (!checked.get(FrontKeys.TLS)
+                && listeners.stream().anyMatch(each -> each.tls() != null)
+                && !gateways.stream().allMatch(each -> each.matches("(localhost|127\\.[0-9.]+|\\[::1]):[0-9]+"))) {
+            checked.warn(checked.where(FrontKeys.TLS)
+                    + ": false, so passwords and messages of clients with TLS reach the gateways unencrypted"
+                    + " (expected: frontTls=true, or a network only for fronts and gateways)");
+        }
+    }
+}
