@@ -38,6 +38,7 @@ final class PeerFrameDecoder extends ByteToMessageDecoder {
         long length = in.getUnsignedInt(in.readerIndex());
         if (length < 1 || length > limit) {
             broken = true;
+            in.skipBytes(in.readableBytes()); // Netty throws if a decoder has a result and has read nothing
             out.add(new PeerFrame.Invalid("frame of " + length + " bytes (expected: 1.." + limit + ")"));
             return;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.cs.Bytes;
@@ -78,6 +79,15 @@ final class StreamsTest extends FrontTestBase {
 
         assertThat(client.receiveText()).isEqualTo("last");
         until(() -> meters.gauge("mqtt_front_connections") == 0);
+    }
+
+    @Test
+    void aStreamHasThePortOfTheListener() throws Exception {
+        Front front = front(gateway);
+        client(front);
+
+        int port = ((InetSocketAddress) gateway.streams.get(0).localAddress()).getPort();
+        assertThat(front.addresses()).containsEntry("mqtt", new InetSocketAddress("127.0.0.1", port));
     }
 
     @Test
