@@ -119,6 +119,9 @@ public final class LocalGroup implements SharedGroup {
     }
 
     private void search() {
+        if (closed) {
+            return; // the question names no members, so the holder would drop those that have joined here since
+        }
         searching = true;
         asking = true;
         mustSearchAgain = false;

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.junit.jupiter.api.Test;
@@ -396,5 +398,28 @@ final class GroupDispatcherTest {
         fill(second);
 
         assertThat(other.has).hasSize(4);
+    }
+
+    @Test
+    void aMemberThatArrivesBeforeItsMoveIsKnownKeepsItsMessagesAndTheirOrder() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        ExpectedMembers expected = new ExpectedMembers(dispatcher, () -> 0);
+        Member before = join(dispatcher, "before", 2);
+        dispatch(dispatcher, "a", "a", "a");
+        SharedGroup.Kept kept =
+                new SharedGroup.Kept(7, List.of(before.has.get(0).source()));
+
+        Member after = new Member("after", 3);
+        dispatcher.join(after, true);
+        expected.keeps(after, kept);
+        dispatcher.start(after);
+        expected.moves(before, kept, Duration.ofMinutes(1));
+        dispatcher.leave(before, false);
+        expected.checkOrder();
+        dispatcher.sendToMembers();
+
+        assertThat(after.payloads()).containsExactly("a1", "a2");
+        assertThat(dispatcher.heldBy(after)).hasSize(3);
+        assertThat(expected.exist()).isFalse();
     }
 }

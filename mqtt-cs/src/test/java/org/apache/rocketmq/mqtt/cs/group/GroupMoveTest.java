@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -259,6 +260,24 @@ final class GroupMoveTest {
         one.arriveAt(there);
         gateways.run();
         assertThat(two.read()).containsExactly(1);
+    }
+
+    @Test
+    void aGroupThatWasClosedDuringItsSearchDoesNotTakeMessagesFromLaterMembers() {
+        Worker one = new Worker(here, SHARED, 1, false);
+        Worker two = new Worker(there, SHARED, 1, false);
+        one.depart();
+        CompletionStage<Void> stopped = here.closeGroups();
+        gateways.run();
+        assertThat(stopped).isCompleted();
+        two.client.drop();
+        one.arriveAt(here);
+        gateways.run();
+        Worker three = new Worker(there, SHARED, 1, false);
+        store(2, 1);
+        gateways.pass(2);
+        assertThat(three.read()).hasSize(1);
+        assertThat(one.read()).hasSize(1);
     }
 
     @Test

@@ -239,4 +239,28 @@ final class RemoteGroupTest {
         gateways.run();
         assertThat(two.received()).containsExactly("PUBLISH q1 id=1 a m");
     }
+
+    @Test
+    void duringAnUpgradeTheNextHolderGetsNoNewKindOfRequest() {
+        fakes.canPark = false;
+        TestClient one = connect(here, "one");
+        one.subscribe(SHARED, 1);
+        TestClient two = connect(there, "two");
+        two.send(subscribe(1, SHARED, 1));
+        gateways.run();
+        one.drop();
+        here.store("a", "m", 1);
+        gateways.run();
+        CompletionStage<Void> closed = here.closeGroups();
+        for (int i = 0; i < 100; i++) {
+            here.pass(Duration.ofMillis(20));
+        }
+        assertThat(closed).isCompleted();
+
+        TestClient three = connect(here, "three");
+        three.send(subscribe(1, SHARED, 1));
+        gateways.pass(3);
+        assertThat(three.payloads()).containsExactly("m");
+        assertThat(calls).hasOnlyElementsOfType(GroupCall.Members.class);
+    }
 }
