@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public @interface AlsoWithMoves {
     /** Test classes run one after another. */
     final class Mode implements ClassTemplateInvocationContextProvider, AfterClassTemplateInvocationCallback {
-        private static final AtomicBoolean ON = new AtomicBoolean(Boolean.getBoolean("moves"));
+        private static final AtomicBoolean ON = new AtomicBoolean();
 
         public static boolean isOn() {
             return ON.get();

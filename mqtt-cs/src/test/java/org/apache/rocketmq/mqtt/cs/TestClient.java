@@ -25,6 +25,7 @@ public final class TestClient {
 
     private TestGateway gateway;
     private SocketOfTest channel;
+    private boolean isWritable = true;
 
     TestClient(TestGateway gateway, SocketOfTest channel) {
         this.gateway = gateway;
@@ -156,6 +157,7 @@ public final class TestClient {
 
     /** Stops or resumes reading. */
     public void setWritable(boolean writable) {
+        isWritable = writable;
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         if (buffer != null) {
             buffer.setUserDefinedWritability(1, writable);
@@ -220,6 +222,7 @@ public final class TestClient {
         channel.outboundMessages().addAll(last.outboundMessages());
         last.outboundMessages().clear();
         next.accept(this, ConnectionOrigin.of(last).address());
+        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable);
         write(last.unread.toByteArray());
     }
 

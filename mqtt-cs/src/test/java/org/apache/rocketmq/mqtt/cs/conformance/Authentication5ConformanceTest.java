@@ -8,6 +8,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes5.connect;
 import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** MQTT 5.0, section 4.12: authentication in several steps. */
+@AlsoWithMoves
 final class Authentication5ConformanceTest {
 
     private static final byte[] METHOD = authenticationMethod(ChallengeAuthenticator.METHOD);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
 import org.apache.rocketmq.mqtt.cs.PacketText5;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT 5.0, sections 3.14 and 3.15: DISCONNECT and AUTH. */
+@AlsoWithMoves
 final class Disconnect5ConformanceTest {
 
     private static final byte[] METHOD = authenticationMethod(ChallengeAuthenticator.METHOD);

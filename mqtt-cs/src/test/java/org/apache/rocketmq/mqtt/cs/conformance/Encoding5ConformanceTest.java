@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.hostile.HostileTexts;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.PacketText5;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** MQTT 5.0, chapters 1 and 2: strings, numbers, flags, packet identifiers, properties. */
+@AlsoWithMoves
 final class Encoding5ConformanceTest {
 
     private static final byte[] NONE = properties();

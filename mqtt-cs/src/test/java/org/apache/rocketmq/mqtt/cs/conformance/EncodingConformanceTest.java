@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.hostile.HostileTexts;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Chapters 1 and 2: strings, flags, packet identifiers. */
+@AlsoWithMoves
 final class EncodingConformanceTest {
 
     private static final byte[] SURROGATE = bytes(0, 3, 0xED, 0xA0, 0x80);

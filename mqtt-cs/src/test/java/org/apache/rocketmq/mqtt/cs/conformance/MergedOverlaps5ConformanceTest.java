@@ -8,6 +8,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.apache.rocketmq.mqtt.cs.PacketText5.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** MQTT 5.0, section 3.3.4, with {@code mergeOverlappingSubscriptions}: one copy for all matching subscriptions. */
+@AlsoWithMoves
 final class MergedOverlaps5ConformanceTest {
 
     private final TestGateway gateway = new TestGateway(ConnectSettings.builder()

@@ -16,6 +16,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.apache.rocketmq.mqtt.cs.PacketText5.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT 5.0, section 3.1.2.11.4: Maximum Packet Size in both directions. */
+@AlsoWithMoves
 final class PacketSize5ConformanceTest {
 
     private final TestGateway gateway = new TestGateway();

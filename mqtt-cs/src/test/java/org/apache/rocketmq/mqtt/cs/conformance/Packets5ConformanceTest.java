@@ -21,6 +21,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.connected;
 import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.PacketText5;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** MQTT 5.0, sections 3.3 to 3.12: invalid packets, and the form of the answers. */
+@AlsoWithMoves
 final class Packets5ConformanceTest {
 
     private static final byte[] NONE = properties();

@@ -13,12 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Defects of rocketmq-mqtt 1.0.1 for which there is no other test. docs/migration.md lists all defects. */
+@AlsoWithMoves
 final class PredecessorTest {
 
     private final TestGateway gateway = new TestGateway();

@@ -15,6 +15,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.subscribe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT 5.0, section 4.8.2: shared subscriptions. */
+@AlsoWithMoves
 final class SharedSubscription5ConformanceTest {
 
     private static final int REFUSED = 0x80;

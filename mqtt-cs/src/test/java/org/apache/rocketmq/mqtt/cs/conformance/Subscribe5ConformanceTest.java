@@ -20,6 +20,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** MQTT 5.0, sections 3.8 to 3.11: SUBSCRIBE, UNSUBSCRIBE and their answers. */
+@AlsoWithMoves
 final class Subscribe5ConformanceTest {
 
     private final FakePorts fakes = new FakePorts();

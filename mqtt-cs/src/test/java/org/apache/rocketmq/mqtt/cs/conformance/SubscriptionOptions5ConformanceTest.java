@@ -20,6 +20,7 @@ import static org.apache.rocketmq.mqtt.cs.PacketText5.connected;
 import static org.apache.rocketmq.mqtt.cs.PacketText5.received;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** MQTT 5.0, sections 3.8.2.1.2 and 3.8.3.1: subscription identifiers and options, also after a resume. */
+@AlsoWithMoves
 final class SubscriptionOptions5ConformanceTest {
 
     private final TestGateway gateway = new TestGateway();

@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Sections 3.1.2.5 to 3.1.2.7: wills. */
+@AlsoWithMoves
 final class WillConformanceTest {
 
     private static final int CLEAN = 0x02;
