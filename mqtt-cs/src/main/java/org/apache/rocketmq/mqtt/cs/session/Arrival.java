@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.time.DateTimeException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -76,7 +77,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         Ticket ticket;
         try {
             ticket = Ticket.decode(handover.ticket());
-        } catch (IllegalArgumentException e) { // a gateway of a later release may read it
+        } catch (IllegalArgumentException | DateTimeException e) { // a gateway of a later release may read it
             decline("", "its ticket cannot be read: " + LogText.of(String.valueOf(e.getMessage())));
             return;
         }

@@ -87,6 +87,8 @@ final class PublishFlow {
 
     /** Messages that the store has not finished. */
     private int storing;
+    /** Answers that wait until a packet id is recorded as free. */
+    private int forgetting;
     /** Null until the client publishes. */
     @Nullable
     PublishRate rate;
@@ -341,12 +343,17 @@ final class PublishFlow {
     private void forget(int packetId, Runnable onForgotten) {
         boolean isKnown = earlierUnreleased.remove(packetId) != null || unreleased.get(packetId);
         unreleased.clear(packetId);
-        if (!isKnown) {
-            onForgotten.run();
-        } else {
+        if (isKnown) {
             writer.add(new SessionChange.Forgotten(packetId));
-            writer.flush(onForgotten);
+        } else if (forgetting == 0) { // otherwise it may be a repeated PUBREL, whose answer must wait too
+            onForgotten.run();
+            return;
         }
+        forgetting++;
+        writer.flush(() -> {
+            forgetting--;
+            onForgotten.run();
+        });
     }
 
     /** @param ack null at QoS 0 */

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.PortControl;
@@ -329,5 +330,19 @@ final class MetadataOutageTest {
         gateway.pass(Duration.ofSeconds(10));
         assertThat(fakes.metadata.size()).as("claims").isZero();
         assertThat(fakes.store.appended()).hasSize(1);
+    }
+
+    @Test
+    void aRepeatedPubRelIsNotAnsweredBeforeTheFirstIsStored() {
+        TestClient client = gateway.connect(Bytes.connect("MQTT", 4, 0, 0, Bytes.text("twice")));
+        client.send(Bytes.publish("a", "m", 2, 7));
+        gateway.fakes.writes.shut();
+
+        client.send(Bytes.pubRel(7), Bytes.pubRel(7));
+        assertThat(client.received()).containsExactly("PUBREC 7");
+
+        gateway.fakes.writes.open();
+        gateway.run();
+        assertThat(client.received()).containsExactly("PUBCOMP 7", "PUBCOMP 7");
     }
 }
