@@ -111,6 +111,7 @@ public final class TestGateway implements AutoCloseable {
 
     void accept(TestClient client, String from) {
         EmbeddedChannel channel = client.channel();
+        channel.freezeTime();
         new ConnectionOrigin(from, null).put(channel);
         channel.config().setAllocator(allocator);
         channel.config()
