@@ -162,6 +162,10 @@ public final class TestGateway implements AutoCloseable {
     public void run() {
         do {
             runTasks();
+            if (AlsoWithMoves.Mode.isOn() && !groups().isEmpty()) { // a member looks regularly whether it may move
+                clock.advanceTimeBy(5, TimeUnit.MILLISECONDS);
+                runTasks();
+            }
         } while (AlsoWithMoves.Mode.isOn()
                 && (clients.stream().anyMatch(TestClient::returnIfParked) || endsBlockedMoves()));
     }

@@ -3,8 +3,10 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -15,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * also between releases: a new component needs a new version of the ticket.
  *
  * @param lists by the name of their queue; only of subscriptions that have read retained messages
+ * @param receipts see {@link ReceiptReporter}
  */
 public record DeliveryMemory(
         AbsenceEnd absence,
         PacketIds packetIds,
         Retries retries,
         Map<String, RetainedLists> lists,
-        List<GroupMove> groups) {
+        List<GroupMove> groups,
+        Map<Integer, Optional<Message>> receipts) {
     private static final Codec<List<Integer>> IDS = Codec.U16.list();
     private static final Codec<StartPoint> POINT =
             Codec.map(Codec.TEXT, Codec.I64).as(StartPoint::new, StartPoint::marks);
@@ -51,7 +55,14 @@ public record DeliveryMemory(
                                     .list(),
                             REVISIONS,
                             REVISIONS)),
-            GroupMove.FORMAT.list());
+            GroupMove.FORMAT.list(),
+            Codec.map(
+                    Codec.U16,
+                    PeerCodecs.MESSAGE
+                            .list()
+                            .as(
+                                    atMostOne -> atMostOne.stream().findAny(),
+                                    message -> message.stream().toList())));
 
     /** See {@link Absence}. A move is none, but the client may not have caught up with its last one. */
     public record AbsenceEnd(StartPoint end, StartPoint latestEnd, long millis) {

@@ -42,6 +42,15 @@ public record DeliveryMove(SessionDelivery delivery) {
         delivery.sources.pause();
     }
 
+    public void resume() {
+        delivery.sources.resume();
+    }
+
+    /** Whether no message waits for the session store, or is on its way to the retry queue. */
+    public boolean isQuiet() {
+        return !delivery.context.output.isWaiting() && !delivery.window.isSettingAside();
+    }
+
     /** Ends all output, and returns what the session store lacks of the positions and of the messages in flight. */
     public List<SessionChange> stop() {
         delivery.context.output.close();
@@ -81,7 +90,8 @@ public record DeliveryMove(SessionDelivery delivery) {
                 delivery.window.memoryOfIds(delivery.shared.unacknowledged()),
                 delivery.window.memoryOfRetries(),
                 lists,
-                delivery.shared.departures());
+                delivery.shared.departures(),
+                delivery.context.receipts.memory());
     }
 
     /** The session is parked, and will be closed. */
@@ -106,6 +116,7 @@ public record DeliveryMove(SessionDelivery delivery) {
                 delivery.retained().restore(each, lists, store);
             }
         }
+        delivery.context.receipts.restore(memory.receipts());
         delivery.window.restore(inflight, memory, delivery.resentOptions(), delivery.sources::resume);
     }
 }

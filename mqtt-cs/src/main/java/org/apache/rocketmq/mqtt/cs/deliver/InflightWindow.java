@@ -122,7 +122,6 @@ final class InflightWindow {
             return;
         }
         startTimeouts();
-        context.receipts.resumed(deliveries);
         Set<Integer> unsent = Set.copyOf(ids.unsent());
         resend(
                 deliveries.stream()
@@ -134,6 +133,10 @@ final class InflightWindow {
 
     DeliveryMemory.PacketIds memoryOfIds(Set<Integer> ofGroups) {
         return inflight().memory(resender == null ? List.of() : resender.unsentIds(), ofGroups);
+    }
+
+    boolean isSettingAside() {
+        return retries != null && retries.isStoring();
     }
 
     DeliveryMemory.Retries memoryOfRetries() {

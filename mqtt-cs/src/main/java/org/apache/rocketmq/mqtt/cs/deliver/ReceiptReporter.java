@@ -111,6 +111,14 @@ public final class ReceiptReporter {
         }
     }
 
+    Map<Integer, Optional<Message>> memory() {
+        return unanswered;
+    }
+
+    void restore(Map<Integer, Optional<Message>> memory) {
+        memory.forEach(this::await);
+    }
+
     /** The next gateway of the connection gets the answers. */
     void forgetAll() {
         unanswered = Map.of();

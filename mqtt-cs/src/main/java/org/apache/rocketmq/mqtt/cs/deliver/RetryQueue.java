@@ -47,6 +47,8 @@ final class RetryQueue {
     /** When the client last acknowledged a moved message, on the clock of the event loop; null if it has not. */
     private @Nullable Long lateAckNanos;
 
+    private int storing;
+
     /** One for each broker with copies. */
     private final List<Runnable> lateAckListeners = new ArrayList<>(0);
 
@@ -88,11 +90,13 @@ final class RetryQueue {
         }
         RetryStore store = context.loop.retries;
         boolean last = attempt >= context.loop.settings.maxAttempts();
+        storing++;
         context.call(
                 () -> last
                         ? store.bury(client, message, "not acknowledged, sent " + attempt + " times")
                         : store.setAside(client, message, attempt),
                 nothing -> {
+                    storing--;
                     if (last) {
                         context.meters.deadLetters.increment();
                         context.receipts.report(message, Receipts.Outcome.DEAD_LETTER);
@@ -106,11 +110,18 @@ final class RetryQueue {
                     }
                     stored(delivery, message, !last);
                 },
-                fault -> LOG.debug(
-                        "client={} delivery={} not moved to the retry queue, tried again later",
-                        client,
-                        delivery,
-                        fault));
+                fault -> {
+                    storing--;
+                    LOG.debug(
+                            "client={} delivery={} not moved to the retry queue, tried again later",
+                            client,
+                            delivery,
+                            fault);
+                });
+    }
+
+    boolean isStoring() {
+        return storing > 0;
     }
 
     private void stored(Delivery delivery, Message message, boolean inRetryQueue) {

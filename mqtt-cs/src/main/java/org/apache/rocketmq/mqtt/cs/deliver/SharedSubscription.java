@@ -397,7 +397,6 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             unacknowledged.put(sent.packetId(), sent.source());
             Delivery delivery = new Delivery(sent.packetId(), Qos.AT_LEAST_ONCE, false, sent.source());
             window.inflight().restore(delivery);
-            context.receipts.resumed(List.of(delivery));
             window.startTimeouts();
         }
         unread = move.unsent();

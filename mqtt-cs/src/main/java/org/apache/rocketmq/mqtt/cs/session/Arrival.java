@@ -148,6 +148,10 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         ((FrontConnection) channel).resumed();
         if (node.ports().authenticator() instanceof BanRules bans && bans.isBanned(client.person())) {
             owner.end(EndRequest.DISMISSED);
+        } else if (handler.session().subscriptions.all().size()
+                < owned.claimed().state().subscriptions().size()) {
+            // only a new SUBSCRIBE tells the client
+            handler.closeAfterAcks(DisconnectReason.NOT_AUTHORIZED, "a subscription is no longer allowed");
         }
         decoder.release(HoldReason.MOVING);
         for (Object request : requests) { // behind the packets that have waited

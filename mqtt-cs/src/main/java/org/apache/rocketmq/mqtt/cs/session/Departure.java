@@ -38,20 +38,27 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private Step step = Step.NONE;
     private boolean isRequired;
+    private boolean isWriting;
     private long begunAt;
     /** Grows when a move is given up, so that its callbacks have no effect. */
     private int attempt;
 
     private enum Step {
-        NONE,
+        NONE(""),
         /** The client finishes what cannot move: a login, and the messages of shared groups. */
-        AWAITS_CLIENT,
+        AWAITS_CLIENT("the client, its groups or the metadata do not answer"),
         /** No further packet is read, and the earlier ones are finished. */
-        ANSWERS,
+        ANSWERS("its requests are not finished"),
         /** No further message is delivered, and packets that wait for the session store are sent. */
-        WRITES,
+        WRITES("its session is not stored"),
         /** The metadata decides whether the session moves, or was taken over before. */
-        PARKS
+        PARKS("");
+
+        final String obstacle;
+
+        Step(String obstacle) {
+            this.obstacle = obstacle;
+        }
     }
 
     Departure(
@@ -103,7 +110,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
         } else {
             step = Step.AWAITS_CLIENT;
             begunAt = now();
-            proceed();
+            delivery().pauseGroups();
+            checkRegularly();
         }
     }
 
@@ -113,63 +121,84 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     void requestsFinished() {
         if (step == Step.ANSWERS) {
-            handler.execute(inThisAttempt(() -> {
-                if (step == Step.ANSWERS && isSettled()) {
-                    write();
-                }
-            }));
+            proceedSoon();
         }
+    }
+
+    private void proceedSoon() {
+        handler.execute(inThisAttempt(this::proceed));
+    }
+
+    /** Groups and clients do not tell when they are ready. */
+    private void checkRegularly() {
+        proceed();
+        if (step == Step.NONE || step == Step.PARKS) {
+            return;
+        }
+        if (now() - begunAt > longestNanos()) {
+            giveUp(step.obstacle);
+        } else {
+            Future<?> unused = handler.schedule(inThisAttempt(this::checkRegularly), CHECK_INTERVAL);
+        }
+    }
+
+    private long longestNanos() {
+        return (isRequired ? node.settings().closeTimeout() : LONGEST_IF_EASY).toNanos();
     }
 
     private void proceed() {
-        if (step.compareTo(Step.WRITES) >= 0) {
+        if (step == Step.NONE || step == Step.PARKS) {
             return;
         }
-        if (step == Step.AWAITS_CLIENT && (decoder.isEnding() || handler.hasInputEnded())) {
-            step = Step.NONE; // the channel will be closed
-            return;
+        if (isClosing()) {
+            cancel();
         }
-        Duration longest = isRequired ? node.settings().closeTimeout() : LONGEST_IF_EASY;
-        long waited = now() - begunAt;
-        delivery().pauseGroups();
-        // After that time, other members get the messages, as they do when a member is silent.
-        boolean isDone = !delivery().owesGroups() || (isRequired && waited > longest.toNanos() / 2);
-        if (step != Step.AWAITS_CLIENT
-                || (isDone && !handler.isLoggingIn() && !delivery().holdsGroupMessages())) {
+        if (step == Step.AWAITS_CLIENT && mayStopReading()) {
             step = Step.ANSWERS;
             decoder.hold(HoldReason.MOVING);
         }
-        if (step == Step.ANSWERS && isSettled()) {
-            write();
-        } else if (waited > longest.toNanos()) {
-            giveUp(step == Step.ANSWERS ? "its requests are not finished" : "it does not answer");
-        } else {
-            if (step == Step.ANSWERS && handler.isLoggingIn()) { // its AUTH has waited behind other packets
-                step = Step.AWAITS_CLIENT;
-                decoder.release(HoldReason.MOVING);
-            }
-            Future<?> unused = handler.schedule(inThisAttempt(this::proceed), CHECK_INTERVAL);
+        if (step == Step.ANSWERS && handler.isLoggingIn()) { // its AUTH has waited behind other packets
+            step = Step.AWAITS_CLIENT;
+            decoder.release(HoldReason.MOVING);
+        } else if (step == Step.ANSWERS && isAnswered()) {
+            step = Step.WRITES;
+            delivery().pause();
+            proceedSoon(); // the decoder may be running
+        } else if (step == Step.WRITES && isAnswered() && delivery().isQuiet() && isWritten()) {
+            park();
         }
     }
 
-    private boolean isSettled() {
-        return handler.isIdle()
-                && !handler.isLoggingIn()
-                && session.subscriptions.all().stream().allMatch(SubscriptionState::isDelivering);
+    /** An end of the input that comes behind unread packets moves with them. */
+    private boolean isClosing() {
+        return handler.hasInputEnded() || (step == Step.AWAITS_CLIENT ? decoder.isEnding() : decoder.ignoresHolds());
     }
 
-    private void write() {
-        step = Step.WRITES;
-        session.isLeaving = true;
-        delivery().pause();
-        Runnable next = inThisAttempt(this::park);
-        session.writer.flush(() -> handler.execute(next)); // behind the other callbacks of this write
+    private boolean mayStopReading() {
+        // After that time, other members get the messages, as they do when a member is silent.
+        boolean owesNothing = !delivery().owesGroups() || (isRequired && now() - begunAt > longestNanos() / 2);
+        return owesNothing
+                && !handler.isLoggingIn()
+                && !delivery().holdsGroupMessages()
+                && node.ports().nodes().isLeaseSure();
+    }
+
+    private boolean isAnswered() {
+        return handler.isIdle() && session.subscriptions.all().stream().allMatch(SubscriptionState::isDelivering);
+    }
+
+    private boolean isWritten() {
+        if (!isWriting) {
+            isWriting = true;
+            session.writer.flush(() -> {
+                isWriting = false;
+                proceedSoon(); // behind the other callbacks of this write
+            });
+        }
+        return !isWriting;
     }
 
     private void park() {
-        if (decoder.ignoresHolds()) {
-            return; // the gateway is closing the connection
-        }
         step = Step.PARKS;
         session.isParking = true;
         List<SubscriptionState> unstored = ownership.isStored() ? List.of() : List.copyOf(session.subscriptions.all());
@@ -232,6 +261,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private void stay() {
+        if (step == Step.WRITES) {
+            delivery().resume();
+        }
         if (step != Step.NONE) {
             cancel();
             delivery().stay();

@@ -63,8 +63,7 @@ final class Session {
 
     private boolean accepted;
 
-    // Steps of a Departure: the subscriptions are final, and then the whole state.
-    boolean isLeaving;
+    /** Whether the state is final, because a {@link Departure} parks it. */
     boolean isParking;
 
     /** They fail if the session ends before its answer. */
@@ -198,7 +197,7 @@ final class Session {
 
     /** See {@link SubscriptionEditor}. An existing subscription keeps its options. */
     CompletionStage<Void> subscribeForOperator(TopicFilter filter, Qos qos) {
-        if (isLeaving) {
+        if (isParking) {
             return CompletableFuture.failedStage(notConnected(client().id()));
         }
         SubscriptionState existing = subscriptions.find(filter);
@@ -233,7 +232,7 @@ final class Session {
 
     /** @return whether the client had the subscription */
     CompletionStage<Boolean> unsubscribeForOperator(TopicFilter filter) {
-        if (isLeaving) {
+        if (isParking) {
             return CompletableFuture.failedStage(notConnected(client().id()));
         }
         boolean existed = subscriptions.unsubscribe(List.of(filter)).contains(ReasonCode.SUCCESS);

@@ -361,8 +361,10 @@ public final class SessionOwnership {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(
                         "parked claim of " + client,
-                        () -> parking()
-                                .unpark(slot().claim(), seal)
+                        () -> Retry.untilDone(
+                                        loop,
+                                        LONGEST_PAUSE,
+                                        failures -> parking().unpark(slot().claim(), seal))
                                 .thenCompose(again -> reason.discardsWill()
                                         ? release(again.claim(), List.of())
                                         : endWithWill(again.claim(), List.of())));

@@ -93,6 +93,7 @@ final class GroupMoveTest {
         void arriveAt(TestGateway next) {
             gateway = next;
             client.arriveAt(next);
+            client.setWritable(true);
         }
     }
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
@@ -43,11 +44,13 @@ final class MoveTest {
 
     private final FakePorts fakes = new FakePorts();
     private final List<ClientEvent> events = new ArrayList<>();
+    private final DenyingAuthorizer rules = new DenyingAuthorizer();
     private final TestGateway old = gateway("old");
     private final TestGateway next = gateway("next");
     private final TestClient watcher = next.connect("watcher");
 
     private TestGateway gateway(String name) {
+        fakes.authorizer = rules;
         fakes.events = new ClientEvents() {
             @Override
             public boolean areUsed() {
@@ -303,5 +306,32 @@ final class MoveTest {
 
         assertThat(device.isOpen()).isFalse();
         assertThat(watched()).containsExactly("gone");
+    }
+
+    @Test
+    void staysAndDeliversIfItsSessionCannotBeWritten() {
+        TestClient device = device(false);
+        fakes.writes.shut();
+        old.store("down", "a", 1);
+        device.fire(MoveRequest.IF_EASY);
+        device.send(pingReq());
+        old.store("down", "b", 0);
+
+        old.pass(Duration.ofSeconds(1));
+
+        assertThat(device.stays()).isOne();
+        assertThat(device.received())
+                .containsExactlyInAnyOrder("PUBLISH q1 id=1 down a", "PINGRESP", "PUBLISH q0 down b");
+        fakes.writes.open();
+    }
+
+    @Test
+    void closesAClientWhoseSubscriptionTheNextGatewayForbids() {
+        TestClient device = device(true);
+        rules.closed.add("down");
+
+        device.move(next);
+
+        assertThat(device.isOpen()).isFalse();
     }
 }
