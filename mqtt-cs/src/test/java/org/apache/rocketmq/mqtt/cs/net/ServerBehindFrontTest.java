@@ -116,6 +116,21 @@ final class ServerBehindFrontTest {
     }
 
     @Test
+    void aHalfClosedClientWithoutCreditGetsTheCloseFrame() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP.withWebSocket("/mqtt"))) {
+            RawClient socket = server.with(new RawClient(addressOf(front)));
+            RawWebSocket client = new RawWebSocket(socket);
+
+            client.send(Bytes.connect("c"), Bytes.publish("t/a", "x".repeat(500_000)));
+            socket.shutDownOutput();
+
+            assertThat(client.receive(4)).isEqualTo("20020000");
+            client.expectClose(1000);
+        }
+    }
+
+    @Test
     void aNewClientWaitsForTheEndOfADrain() throws Exception {
         try (ServerUnderTest server = new ServerUnderTest();
                 Front front = front(server, TCP)) {
