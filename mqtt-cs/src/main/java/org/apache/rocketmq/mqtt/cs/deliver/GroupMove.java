@@ -33,12 +33,14 @@ public record GroupMove(TopicFilter filter, long id, List<Sent> unacknowledged, 
     /** @param isRemoved whether it has QoS 2 and has left the stored session of the group */
     public record Unsent(Delivery.Queued source, boolean isRemoved) {}
 
-    SharedGroup.Kept kept() {
+    /** @param asksAgain whether the group must give the unsent messages again */
+    SharedGroup.Kept kept(boolean asksAgain) {
         return new SharedGroup.Kept(
                 id,
                 Stream.concat(
                                 unacknowledged.stream().map(Sent::source),
                                 unsent.stream().map(Unsent::source))
-                        .toList());
+                        .toList(),
+                asksAgain ? unsent.stream().map(Unsent::source).toList() : List.of());
     }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +66,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** Messages from before a move that are being read. The waiting ones follow them. */
     private List<GroupMove.Unsent> unread = List.of();
+
+    /** Messages that the group gives again, see {@link #needsClaimOfGroup}. */
+    private final Set<Delivery.Queued> awaited = new LinkedHashSet<>(0);
 
     private SharedGroup.@Nullable Kept arrival;
     private @Nullable GroupMove departure;
@@ -139,6 +143,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     private void taken(List<GroupMessage> messages) {
+        if (!awaited.isEmpty()) {
+            messages.forEach(message -> awaited.remove(message.source()));
+        }
         if ((stopped || departure != null) && !closed) {
             messages.forEach(message -> group.returned(this, message.source(), Reason.UNSENT));
         } else if (!closed) { // otherwise the group knows that the member has left
@@ -346,7 +353,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     boolean wouldGiveBack() {
-        return !closed && (stopped || (paused && !hasLastMessages) || (needsClaimOfGroup() && !waiting.isEmpty()));
+        return !closed && (stopped || (paused && !hasLastMessages));
     }
 
     /** A stored session can take a message of QoS 2 only from the claim that gave it. */
@@ -370,12 +377,14 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     private GroupMove unanswered(long move) {
-        if (needsClaimOfGroup()) {
-            returnWaiting();
+        if (!awaited.isEmpty() || (needsClaimOfGroup() && unread.isEmpty())) {
+            waiting.forEach(each -> awaited.add(each.source()));
+            waiting.clear();
         }
         List<GroupMove.Sent> sent = new ArrayList<>();
         unacknowledged.forEach((packetId, source) -> sent.add(new GroupMove.Sent(packetId, source)));
         List<GroupMove.Unsent> unsent = new ArrayList<>(unread);
+        awaited.forEach(source -> unsent.add(new GroupMove.Unsent(source, false)));
         waiting.forEach(each -> unsent.add(new GroupMove.Unsent(each.source(), removed.contains(each))));
         return new GroupMove(filter(), move, sent, unsent);
     }
@@ -386,21 +395,23 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             stopped = true;
             closed = true;
             waiting.clear();
-            group.moves(this, departure.kept(), patience, isMoving());
+            group.moves(this, departure.kept(needsClaimOfGroup()), patience, isMoving());
         }
     }
 
     /** Continues a subscription of another gateway. To be called before it joins its group. */
     void arrived(GroupMove move) {
-        arrival = move.kept();
+        arrival = move.kept(needsClaimOfGroup());
         for (GroupMove.Sent sent : move.unacknowledged()) {
             unacknowledged.put(sent.packetId(), sent.source());
             Delivery delivery = new Delivery(sent.packetId(), Qos.AT_LEAST_ONCE, false, sent.source());
             window.inflight().restore(delivery);
             window.startTimeouts();
         }
-        unread = move.unsent();
-        if (!unread.isEmpty()) {
+        if (needsClaimOfGroup()) {
+            move.unsent().forEach(each -> awaited.add(each.source()));
+        } else if (!move.unsent().isEmpty()) {
+            unread = move.unsent();
             context.execute(() -> read(context.loop.settings.retryMin()));
         }
     }
@@ -461,7 +472,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     public void holderLost() {
         context.execute(() -> {
             if (!closed) {
-                group.keeps(this, unanswered(SharedGroup.Kept.NO_MOVE).kept());
+                group.keeps(this, unanswered(SharedGroup.Kept.NO_MOVE).kept(!awaited.isEmpty()));
             }
         });
     }

@@ -110,7 +110,7 @@ final class ExpectedMembers {
         Substitute substitute = new Substitute(hasRemoved);
         dispatcher.join(substitute, true);
         dispatcher.setAway(substitute);
-        dispatcher.assign(substitute, messages);
+        dispatcher.assign(substitute, new Kept(Kept.NO_MOVE, messages, List.of()));
         return substitute;
     }
 
@@ -119,7 +119,7 @@ final class ExpectedMembers {
         dispatcher.setAway(member);
         Early arrived = early.remove(kept.move());
         if (arrived != null) {
-            dispatcher.assign(arrived.member, kept.messages());
+            dispatcher.assign(arrived.member, kept);
         } else {
             Substitute substitute = reserve(!member.isStored() && member.qos() == Qos.EXACTLY_ONCE, kept.messages());
             expected.put(kept.move(), new Expected(substitute, clock.getAsLong() + patience.toNanos()));
@@ -127,7 +127,7 @@ final class ExpectedMembers {
     }
 
     void keeps(GroupMember member, Kept kept) {
-        dispatcher.assign(member, kept.messages());
+        dispatcher.assign(member, kept);
         if (kept.move() != Kept.NO_MOVE && !end(kept.move()) && !expected.containsKey(Kept.NO_MOVE)) {
             early.put(kept.move(), new Early(member, clock.getAsLong()));
         }

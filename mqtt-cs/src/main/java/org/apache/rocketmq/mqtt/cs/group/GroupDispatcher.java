@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
+import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;
@@ -149,14 +150,19 @@ final class GroupDispatcher {
         }
     }
 
-    /** The member has these messages already. Those that another member works on stay with that one. */
-    void assign(GroupMember member, List<Delivery.Queued> messages) {
+    /** These messages belong to the member. Those that another member works on stay with that one. */
+    void assign(GroupMember member, SharedGroup.Kept kept) {
+        Set<Delivery.Queued> again = Set.copyOf(kept.again());
         MemberState state = stateOf(member);
-        for (Delivery.Queued source : messages) {
+        for (Delivery.Queued source : kept.messages()) {
             PendingMessage pending = unfinished.get(source);
             if (state != null && pending != null && (pending.holder == null || pending.holder.isAway)) {
                 release(pending);
                 hold(pending, order.isKept() ? order.keyOf(pending.message.message()) : null, state);
+                if (again.contains(source)) {
+                    state.addUnsent(pending.message);
+                    output.sendToMembersSoon();
+                }
             }
         }
     }

@@ -33,7 +33,7 @@ final class GroupProtocol {
             "reason", Arrays.asList(null, Reason.TOO_LARGE, Reason.SILENT, Reason.UNSENT, Reason.REQUEUED));
 
     private static final Codec<SharedGroup.Kept> KEPT =
-            Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE));
+            Codec.record(SharedGroup.Kept.class, I64, listOf(GroupMove.SOURCE), listOf(GroupMove.SOURCE));
 
     static final PeerService<GroupCall, GroupAnswer> SERVICE =
             service(Peers.Service.GROUPS, Codec.implied(null), Codec.implied(false), Codec.implied(0L));

@@ -407,7 +407,7 @@ final class GroupDispatcherTest {
         Member before = join(dispatcher, "before", 2);
         dispatch(dispatcher, "a", "a", "a");
         SharedGroup.Kept kept =
-                new SharedGroup.Kept(7, List.of(before.has.get(0).source()));
+                new SharedGroup.Kept(7, List.of(before.has.get(0).source()), List.of());
 
         Member after = new Member("after", 3);
         dispatcher.join(after, true);

@@ -206,9 +206,7 @@ final class GroupMoveTest {
         }
         finishWork();
         assertThat(workers.stream().flatMap(each -> each.got.stream()).sorted()).containsExactlyElementsOf(stored);
-        if (qos < 2 || !isStored || workers.size() == 1) {
-            assertThat(workers).allSatisfy(each -> assertThat(each.got).isSorted());
-        }
+        assertThat(workers).allSatisfy(each -> assertThat(each.got).isSorted());
     }
 
     private void restartBoth(TestGateway first) {
