@@ -781,6 +781,7 @@
         <module>mqtt-embedded/proxy</module>
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
+        <module>mqtt-example/store</module>
       </modules>
       <dependencies>
         <dependency>

@@ -44,6 +44,20 @@
                   <goal>test-jar</goal>
                 </goals>
               </execution>
+              <execution><!-- For the tests of other stores: docs/stores.md -->
+                <id>store-kit</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>store-kit</classifier>
+                  <includes>
+                    <include>**/kit/*</include>
+                    <include>**/CountingMeters*</include>
+                    <include>**/InMemoryRoutes.class</include>
+                  </includes>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -8,6 +8,7 @@
   <allow pkg="org.slf4j"/>
   <allow pkg="ch.qos.logback"/>
   <allow pkg="org.junit.jupiter"/>
+  <allow pkg="org.junit.platform"/>
   <allow pkg="org.assertj.core"/>
   <allow pkg="org.awaitility"/>
   <allow pkg="org.mockito"/>

@@ -45,6 +45,23 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>../mqtt-common/target</directory>
+      <outputDirectory>store-kit</outputDirectory>
+      <includes>
+        <include>mqtt-common-${project.version}-store-kit.jar</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
+      <directory>../mqtt-example/store</directory>
+      <outputDirectory>store-kit/example</outputDirectory>
+      <includes>
+        <include>pom.xml</include>
+        <include>src/**</include>
+      </includes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <directory>../conf</directory>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>

@@ -9,6 +9,7 @@ import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -17,32 +18,27 @@ import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
-import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.Gateways;
 import org.apache.rocketmq.mqtt.ds.event.ReceiptDesk;
-import org.apache.rocketmq.mqtt.ds.event.ReceiptPublisher;
-import org.apache.rocketmq.mqtt.ds.replay.LogReplays;
 import org.apache.rocketmq.mqtt.ds.webhook.ForwardWebhook;
 import org.apache.rocketmq.mqtt.launcher.config.DeviceSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the parts of delayed messages, receipts, replays and forwards, and joins their duties. */
-final class DeviceFeatures implements AutoCloseable {
+final class DeviceFeatures {
     /** The regular check only finds changes that another gateway could not report. */
     private static final long FORWARD_CHECK_MILLIS = 60_000;
 
     private final Parts parts;
     private final Timetable delayed;
     private final Timetable receipts;
-    private final ReceiptPublisher receiptPublisher;
-    private final LogReplays replays;
+
     private final StoredForwards forwards;
     private final DevicePorts ports;
     private volatile @Nullable Served served;
@@ -50,10 +46,10 @@ final class DeviceFeatures implements AutoCloseable {
     /** The beans that they need, any of which a plug-in may have replaced. */
     record Parts(
             Metadata metadata,
-            DataServer data,
+            Storage storage,
             MessageStore store,
             RetainedStore retained,
-            RouteTable routes,
+
             Bookmarks bookmarks,
             Gateways gateways,
             PauseDetector pauses,
@@ -64,33 +60,27 @@ final class DeviceFeatures implements AutoCloseable {
 
     DeviceFeatures(DeviceSettings settings, Parts parts) {
         this.parts = parts;
-        DataServer data = parts.data;
+        Storage storage = parts.storage;
         delayed = parts.metadata.timetable(DelayedMessages.TIMETABLE);
         receipts = parts.metadata.timetable(ReceiptDesk.TIMETABLE);
-        replays = data.openReplays(settings.replays());
+        Replays replays = storage.replays();
         forwards = new StoredForwards(parts.bookmarks);
-        receiptPublisher = new ReceiptPublisher(
-                settings.receipts().topic(),
-                data.eventStores(),
-                parts.routes,
-                parts.gateways.nodes().self(),
-                parts.scheduler,
-                parts.meters);
+
         Receipts none = DevicePorts.NONE.receipts();
         DevicePorts whenDue = new DevicePorts(
                 DevicePorts.NONE.delays(),
-                data.receipts().map(ReceiptDesk::withoutRefusals).orElse(none),
+                storage.receipts().map(ReceiptDesk::withoutRefusals).orElse(none),
                 replays);
         DelayedMessages delays = new DelayedMessages(
                 delayed,
                 settings.delayed(),
-                data.archive()::idOf,
+                storage.archive()::idOf,
                 new PublishStore(parts.store, parts.retained, whenDue, parts.pauses, parts.meters, false),
                 parts.pauses);
         ports = new DevicePorts(
-                delays, data.receipts().<Receipts>map(desk -> desk).orElse(none), replays);
+                delays, storage.receipts().<Receipts>map(desk -> desk).orElse(none), replays);
         join(delayed, delays);
-        join(receipts, receiptPublisher);
+        join(receipts, storage.receiptPublisher());
     }
 
     private void join(Timetable timetable, TimetableWorker.Work work) {
@@ -108,7 +98,7 @@ final class DeviceFeatures implements AutoCloseable {
                 ports,
                 delayed,
                 receipts,
-                receiptPublisher::find,
+                parts.storage::receiptsOf,
                 forwards,
                 () -> served().forwarding,
                 () -> served().subscriptions,
@@ -134,10 +124,5 @@ final class DeviceFeatures implements AutoCloseable {
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {
             CompletionStage<Void> unusedNext = forwarding.reload();
         });
-    }
-
-    @Override
-    public void close() {
-        replays.close();
     }
 }

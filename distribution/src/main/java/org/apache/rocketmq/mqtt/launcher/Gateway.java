@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
-import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -139,9 +138,10 @@ public final class Gateway implements Launch.Part {
     @Override
     public String summary() {
         GatewayState state = context.getBean(GatewayState.class);
+        StorageHealth storage = context.getBean(Storage.class).health();
         return "mqtt " + state.mqttText() + ", admin "
-                + settings.admin().scheme() + "://" + Listening.text(adminAddress()) + ", rocketmq "
-                + String.join(";", settings.store().nameServers())
+                + settings.admin().scheme() + "://" + Listening.text(adminAddress()) + ", " + storage.kind() + " "
+                + storage.name()
                 + (state.amqpUrls().isEmpty() ? "" : ", amqp " + String.join(" ", state.amqpUrls()))
                 + state.frontAddress().map(address -> ", fronts " + address).orElse("");
     }
@@ -149,7 +149,7 @@ public final class Gateway implements Launch.Part {
     @Override
     public List<String> details() {
         List<String> lines = new ArrayList<>(List.of("version " + Version.text(), apiAccess()));
-        lines.addAll(GatewayPages.brokers(context.getBean(DataServer.class)));
+        lines.addAll(context.getBean(Storage.class).health().details());
         allWarnings(settings).forEach(warning -> lines.add("WARN " + warning));
         startWarnings().forEach(warning -> lines.add("WARN " + warning));
         return lines;

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.amqp.AmqpProtocol;
@@ -45,6 +46,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -71,6 +73,7 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -183,7 +186,9 @@ class GatewayBeans {
         return new ClientLoops(settings.connect());
     }
 
+    /** Null if {@code storeClass} replaces RocketMQ. */
     @Bean(destroyMethod = "close")
+    @Nullable
     DataServer dataServer(
             Settings settings,
             ClientLoops clientLoops,
@@ -196,6 +201,9 @@ class GatewayBeans {
             Traces traces,
             Metadata metadata,
             Meters meters) {
+        if (settings.ownStore().isPresent()) {
+            return null;
+        }
         DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
         DataServer server = new DataServer(settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
@@ -207,24 +215,46 @@ class GatewayBeans {
         try {
             server.start(settings.nameServerTimeout());
         } catch (GatewayException e) {
+            server.close(); // Spring closes only beans that were returned
             throw StartException.withoutRocketMq(settings.nameServerSetting(), e);
         }
         return server;
     }
 
-    @Bean
-    MessageStore messageStore(DataServer dataServer) {
-        return dataServer.store();
+    @Bean(destroyMethod = "close")
+    Storage storage(
+            Settings settings,
+            @Nullable DataServer dataServer,
+            DurableState durableState,
+            Metadata metadata,
+            RouteTable routeTable,
+            Gateways gateways,
+            ThreadScheduler scheduler,
+            Traces traces,
+            Meters meters) {
+        Storage.Parts parts = new Storage.Parts(settings, routeTable, gateways, scheduler, meters);
+        if (settings.ownStore().isEmpty()) {
+            return new RocketMqStorage(Objects.requireNonNull(dataServer), parts);
+        }
+        Path folder = durableState.nodeFolder().path().resolve("store");
+        Store store = StorePlugin.start(settings, new Store.Context(durableState.nodeName(), folder, meters));
+        gateways.duties().ready();
+        return new OwnStorage(store, parts, metadata.timetable(ReceiptDesk.TIMETABLE), traces);
     }
 
     @Bean
-    LightQueues lightQueues(DataServer dataServer) {
-        return dataServer.queues();
+    MessageStore messageStore(Storage storage) {
+        return storage.messages();
     }
 
     @Bean
-    RetryStore retryStore(DataServer dataServer) {
-        return dataServer.retries();
+    LightQueues lightQueues(Storage storage) {
+        return storage.queues();
+    }
+
+    @Bean
+    RetryStore retryStore(Storage storage) {
+        return storage.retries();
     }
 
     @Bean
@@ -265,14 +295,13 @@ class GatewayBeans {
                 traces);
     }
 
-    @Bean(destroyMethod = "close")
+    @Bean
     DeviceFeatures deviceFeatures(
             Settings settings,
             Metadata metadata,
-            DataServer dataServer,
+            Storage storage,
             MessageStore messageStore,
             RetainedStore retainedStore,
-            RouteTable routeTable,
             Bookmarks bookmarks,
             Gateways gateways,
             PauseDetector stalls,
@@ -282,10 +311,9 @@ class GatewayBeans {
                 settings.devices(),
                 new DeviceFeatures.Parts(
                         metadata,
-                        dataServer,
+                        storage,
                         messageStore,
                         retainedStore,
-                        routeTable,
                         bookmarks,
                         gateways,
                         stalls,
@@ -305,26 +333,12 @@ class GatewayBeans {
 
     /** Closed after the MQTT server, because closing that disconnects clients, which are events. */
     @Bean(destroyMethod = "close")
-    EventPublisher clientEvents(
-            Settings settings,
-            DataServer dataServer,
-            Gateways gateways,
-            RouteTable routeTable,
-            Metadata metadata,
-            PrometheusMeters prometheus,
-            ThreadScheduler scheduler) {
-        return new EventPublisher(
-                settings.events(),
-                dataServer.eventStores(),
-                routeTable,
-                gateways,
-                new FigureSource(
-                        prometheus::sum,
-                        () -> metadata.counts()
-                                .thenApply(counts -> new FigureSource.Stored(counts.sessions(), counts.retained())),
-                        Version.text()),
-                scheduler,
-                prometheus);
+    EventPublisher clientEvents(Storage storage, Metadata metadata, PrometheusMeters prometheus) {
+        return storage.openEvents(new FigureSource(
+                prometheus::sum,
+                () -> metadata.counts()
+                        .thenApply(counts -> new FigureSource.Stored(counts.sessions(), counts.retained())),
+                Version.text()));
     }
 
     @Bean
@@ -367,7 +381,7 @@ class GatewayBeans {
             DurableState durableState,
             GatewayState stage,
             GatewayPages pages,
-            DataServer dataServer,
+            Storage storage,
             Settings settings,
             Metadata metadata,
             Authorizer authorizer,
@@ -375,7 +389,7 @@ class GatewayBeans {
             Optional<EventPublisher> publisher,
             PrometheusMeters meters) {
         SystemReport system =
-                new SystemReport(Instant.now(), settings, dataServer, metadata, publisher.orElse(null), meters);
+                new SystemReport(Instant.now(), settings, storage.health(), metadata, publisher.orElse(null), meters);
         return new SelfReport(
                 durableState.nodeName(),
                 system,
@@ -383,15 +397,17 @@ class GatewayBeans {
                         settings, authorizer, stage, () -> authenticators.ifPresent(AuthenticatorChain::reloadUsers)),
                 stage,
                 pages,
-                dataServer,
+                storage.health(),
                 meters);
     }
 
     @Bean
-    Traffic traffic(ClientEvents clientEvents, DataServer dataServer) {
+    Traffic traffic(ClientEvents clientEvents, @Nullable DataServer dataServer) {
         Traffic traffic = new Traffic(
                 new Refusals(clientEvents, System::currentTimeMillis), new TopicActivity(System::currentTimeMillis));
-        dataServer.observeServices(topic -> traffic.topics().add(topic, null));
+        if (dataServer != null) {
+            dataServer.observeServices(topic -> traffic.topics().add(topic, null));
+        }
         return traffic;
     }
 
@@ -400,7 +416,8 @@ class GatewayBeans {
             Settings settings,
             DurableState durableState,
             Metadata metadata,
-            DataServer dataServer,
+            Storage storage,
+            @Nullable DataServer dataServer,
             MessageStore messageStore,
             LightQueues lightQueues,
             RetainedStore retainedStore,
@@ -433,22 +450,22 @@ class GatewayBeans {
                         metadata.clients(),
                         stage::clients,
                         lightQueues,
-                        dataServer.inspector(),
+                        storage.inspector(),
                         selfReport::create,
                         stage::drain,
-                        dataServer::forgetBroker,
+                        name -> dataServer != null && dataServer.forgetBroker(name),
                         () -> metadata.counts()
                                 .thenCompose(counts -> new Totals(counts.claims(), counts.sessions(), counts.retained())
                                         .ofClients(metadata.clients())),
                         new ApiPorts.Messages(
                                 messageStore,
                                 retainedStore,
-                                dataServer.archive(),
-                                dataServer.redelivery(),
+                                storage.archive(),
+                                storage.redelivery(),
                                 routeTable,
                                 authorizer,
                                 settings.store().defaultParentTopic(),
-                                dataServer.search(),
+                                storage.search(),
                                 topic -> TopicLimits.expectedFor(topic, limits)),
                         history,
                         traces,
@@ -470,9 +487,9 @@ class GatewayBeans {
 
     @Bean
     GatewayPages gatewayPages(
-            GatewayState stage, DurableState durableState, Metadata metadata, DataServer dataServer, Peers peers) {
+            GatewayState stage, DurableState durableState, Metadata metadata, Storage storage, Peers peers) {
         return new GatewayPages(
-                stage, durableState, dataServer, peers, new MetadataQueries(metadata::counts, metadata::cluster));
+                stage, durableState, storage.health(), peers, new MetadataQueries(metadata::counts, metadata::cluster));
     }
 
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */

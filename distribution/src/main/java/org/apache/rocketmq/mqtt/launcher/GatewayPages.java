@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.Peers;
-import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -16,27 +15,27 @@ import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
 
 /** Texts of the pages {@code /readyz} and {@code /status} of a gateway, created for each request. */
 record GatewayPages(
-        GatewayState stage, DurableState durable, DataServer dataServer, Peers peers, MetadataQueries queries) {
+        GatewayState stage, DurableState durable, StorageHealth storage, Peers peers, MetadataQueries queries) {
 
     /** Also names the problems of the metadata, and those of brokers unless there is a more important reason. */
     Readiness readiness() {
         Readiness own = ownReadiness();
         List<String> ofMetadata = durable.metadata().problems();
         String problems = Stream.of(
-                        dataServer.problems().stream().map(BrokerProblem::text),
-                        dataServer.findings().stream()
+                        storage.problems().stream().map(BrokerProblem::text),
+                        storage.findings().stream()
                                 .filter(finding -> finding.severity() != Severity.ADVICE)
                                 .map(Finding::text),
                         ofMetadata.stream())
                 .flatMap(texts -> texts)
                 .collect(Collectors.joining("; "));
-        return own.ready() ? brokerReadiness().naming(problems) : own.naming(String.join("; ", ofMetadata));
+        return own.ready() ? storage.readiness().naming(problems) : own.naming(String.join("; ", ofMetadata));
     }
 
     /** The same without the problems. */
     Readiness shortReadiness() {
         Readiness own = ownReadiness();
-        return own.ready() ? brokerReadiness() : own;
+        return own.ready() ? storage.readiness() : own;
     }
 
     private Readiness ownReadiness() {
@@ -45,17 +44,13 @@ record GatewayPages(
                 : Readiness.of(stage.isDraining(), durable.metadata().isReady(), true);
     }
 
-    private Readiness brokerReadiness() {
-        return Readiness.ofBrokers(dataServer.isReady(), dataServer.takesMessages(), dataServer.delivers());
-    }
-
     String status() {
         MetadataQueries.Known known = queries.ask();
         List<String> lines = new ArrayList<>(List.of(
                 "version " + Version.text(),
                 "mqtt " + stage.mqttText(),
                 stage.guard(),
-                "rocketmq " + (brokerReadiness().ready() ? "ready" : "not ready"),
+                storage.kind() + " " + (storage.readiness().ready() ? "ready" : "not ready"),
                 durable.metadata().status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
         stage.frontAddress().ifPresent(address -> lines.add("fronts " + address));
@@ -63,17 +58,8 @@ record GatewayPages(
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }
         durable.metadata().problems().forEach(text -> lines.add("ERROR " + text));
-        lines.addAll(brokers(dataServer));
+        lines.addAll(storage.details());
         lines.addAll(stage.groups());
         return new StatusPage(durable.nodeName(), readiness(), lines, known.cluster(), peers::isLinked).text();
-    }
-
-    /** A line for each broker, then a line for each problem. */
-    static List<String> brokers(DataServer dataServer) {
-        List<String> lines = new ArrayList<>();
-        dataServer.brokers().forEach(broker -> lines.add("broker " + broker));
-        dataServer.problems().forEach(problem -> lines.add((problem.isError() ? "ERROR " : "WARN ") + problem.text()));
-        dataServer.findings().forEach(finding -> lines.add(finding.level() + " " + finding.text()));
-        return lines;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationReader;
+import org.springframework.util.ClassUtils;
 
 /** Creates objects of classes that the configuration names, from the jars in {@code ext/}. */
 final class Plugin {
@@ -16,7 +17,7 @@ final class Plugin {
     /** Calls the public constructor with a {@code Map<String, String>}, or else the one without parameters. */
     static <T> T load(String className, Class<T> port, Map<String, String> properties) {
         try {
-            Class<?> found = Class.forName(className);
+            Class<?> found = ClassUtils.forName(className, null);
             if (!port.isAssignableFrom(found)) {
                 throw refused(className, "is not a " + port.getName());
             }

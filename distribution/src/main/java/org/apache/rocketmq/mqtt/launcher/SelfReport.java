@@ -5,7 +5,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
-import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
@@ -19,12 +18,12 @@ record SelfReport(
         AccessReport access,
         GatewayState stage,
         GatewayPages pages,
-        DataServer dataServer,
+        StorageHealth storage,
         PrometheusMeters meters) {
 
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
-        List<BrokerProblem> problems = dataServer.problems();
+        List<BrokerProblem> problems = storage.problems();
         List<String> ofMetadata = pages.durable().metadata().problems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
@@ -40,10 +39,10 @@ record SelfReport(
                 system.startedAt().truncatedTo(ChronoUnit.SECONDS),
                 stage.urls(),
                 connections,
-                dataServer.takesMessages() ? null : "no broker accepts messages: clients cannot publish",
+                storage.outage(),
                 Stream.of(
                                 problems.stream().map(BrokerProblem::text),
-                                dataServer.findings().stream()
+                                storage.findings().stream()
                                         .filter(finding -> finding.level() != Level.INFO)
                                         .map(Finding::text),
                                 ofMetadata.stream())

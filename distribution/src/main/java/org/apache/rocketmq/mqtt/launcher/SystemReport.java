@@ -12,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.GatewayReport;
 import org.apache.rocketmq.mqtt.api.report.SystemSource;
-import org.apache.rocketmq.mqtt.ds.DataServer;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record SystemReport(
         Instant startedAt,
         Settings settings,
-        DataServer dataServer,
+        StorageHealth storage,
         Metadata metadata,
         @Nullable EventPublisher events,
         PrometheusMeters meters)
@@ -72,9 +71,9 @@ record SystemReport(
 
     @Override
     public List<SystemSource.Broker> brokers() {
-        List<BrokerProblem> problems = dataServer.problems();
+        List<BrokerProblem> problems = storage.problems();
         List<SystemSource.Finding> findings = findings();
-        return dataServer.brokerStates().stream()
+        return storage.brokerStates().stream()
                 .map(broker -> new SystemSource.Broker(
                         broker.name(),
                         broker.address(),
@@ -90,6 +89,11 @@ record SystemReport(
                 .toList();
     }
 
+    @Override
+    public SystemSource.@Nullable OwnStore store() {
+        return storage.ownStore();
+    }
+
     private static String stateOf(String broker, List<BrokerProblem> problems, List<SystemSource.Finding> findings) {
         List<BrokerProblem> own =
                 problems.stream().filter(each -> each.broker().equals(broker)).toList();
@@ -102,7 +106,7 @@ record SystemReport(
 
     @Override
     public List<SystemSource.Finding> findings() {
-        return dataServer.findings().stream()
+        return storage.findings().stream()
                 .map(each -> new SystemSource.Finding(
                         each.server().broker(),
                         each.severity() == Severity.ADVICE ? "advice" : "error",

@@ -60,6 +60,9 @@ import org.jspecify.annotations.Nullable;
 /** All ports in memory, each with a {@link PortControl}. */
 public final class FakePorts {
 
+    private static final Authenticator ACCEPTS_ALL =
+            credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("somebody"));
+
     public final CountingMeters meters = new CountingMeters();
     public final InMemoryRoutes routes = new InMemoryRoutes();
     public final InMemoryMessageStore store;
@@ -119,8 +122,7 @@ public final class FakePorts {
     public final AtomicLong stallClock = new AtomicLong();
 
     public final PauseDetector stalls = new PauseDetector(stallClock::get);
-    public Authenticator authenticator =
-            credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("somebody"));
+    public Authenticator authenticator = ACCEPTS_ALL;
     public Authorizer authorizer = Authorizer.OPEN;
     public ClientEvents events = ClientEvents.UNUSED;
     public Tracer tracer = Tracer.NONE;
@@ -131,6 +133,10 @@ public final class FakePorts {
 
     public FakePorts(int brokers, int windowSize) {
         store = new InMemoryMessageStore(routes, brokers, windowSize);
+    }
+
+    boolean allowsEverything() {
+        return authenticator.equals(ACCEPTS_ALL) && authorizer.equals(Authorizer.OPEN);
     }
 
     public Ports ports() {

@@ -41,6 +41,7 @@ public final class PortControl {
     }
 
     public synchronized void shut() {
+        ConformanceRun.needsFakes();
         shut = true;
     }
 
@@ -54,6 +55,7 @@ public final class PortControl {
 
     /** Fails the held calls and all later ones. */
     public synchronized void breakDown() {
+        ConformanceRun.needsFakes();
         broken = true;
         while (!held.isEmpty()) {
             fail(0);
@@ -72,6 +74,7 @@ public final class PortControl {
 
     /** Number of held calls. */
     public synchronized int size() {
+        ConformanceRun.needsFakes();
         return held.size();
     }
 

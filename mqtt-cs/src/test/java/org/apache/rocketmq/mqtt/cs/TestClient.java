@@ -152,12 +152,14 @@ public final class TestClient {
 
     /** Whether the gateway reads from this client. */
     public boolean isRead() {
+        ConformanceRun.needsFakes();
         return channel.config().isAutoRead();
     }
 
     /** Stops or resumes reading. */
     public void setWritable(boolean writable) {
         isWritable = writable;
+        ConformanceRun.needsFakes();
         ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
         if (buffer != null) {
             buffer.setUserDefinedWritability(1, writable);
@@ -167,11 +169,13 @@ public final class TestClient {
 
     /** Stops reading, so that data accumulates in the gateway. */
     public void stopReading() {
+        ConformanceRun.needsFakes();
         channel.stopReading();
     }
 
     /** Tells the connection an event, as other parts of the gateway do. */
     public void fire(Object event) {
+        ConformanceRun.needsFakes();
         channel.pipeline().fireUserEventTriggered(event);
         gateway.run();
     }

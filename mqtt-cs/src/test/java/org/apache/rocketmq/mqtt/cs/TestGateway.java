@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A gateway with embedded channels instead of sockets and all ports in memory. The test runs its event loop and clock.
@@ -54,6 +55,7 @@ public final class TestGateway implements AutoCloseable {
     private final EmbeddedChannel clock = new EmbeddedChannel();
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
     private final List<TestClient> clients = new ArrayList<>();
+    private final @Nullable ConformanceRun remote = ConformanceRun.current();
 
     public TestGateway() {
         this(new FakePorts(), ConnectSettings.builder());
@@ -73,6 +75,11 @@ public final class TestGateway implements AutoCloseable {
         ConnectSettings built = settings.with(s -> s.eventLoops = 1)
                 .with(AlsoWithMoves.Mode::apply)
                 .build();
+        if (AlsoWithMoves.Mode.isOn()
+                || !built.equals(
+                        ConnectSettings.builder().with(s -> s.eventLoops = 1).build())) {
+            ConformanceRun.needsFakes();
+        }
         this.node = NodeServices.of(built, ports);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
@@ -112,6 +119,11 @@ public final class TestGateway implements AutoCloseable {
     void accept(TestClient client, String from) {
         EmbeddedChannel channel = client.channel();
         channel.freezeTime();
+        if (remote != null) {
+            remote.connect(channel);
+            clients.add(client);
+            return;
+        }
         new ConnectionOrigin(from, null).put(channel);
         channel.config().setAllocator(allocator);
         channel.config()
@@ -154,7 +166,15 @@ public final class TestGateway implements AutoCloseable {
 
     /** Stores a message like another gateway. */
     public void store(String topic, String payload, int qos) {
-        fakes.store.append(new Message(new TopicName(topic), Payload.ofUtf8(payload), Qos.of(qos), false, null));
+        store(new Message(new TopicName(topic), Payload.ofUtf8(payload), Qos.of(qos), false, null));
+    }
+
+    public void store(Message message) {
+        if (remote == null) {
+            fakes.store.append(message);
+        } else {
+            remote.gateway.store(message);
+        }
         run();
     }
 
@@ -188,10 +208,17 @@ public final class TestGateway implements AutoCloseable {
             clock.runPendingTasks();
             clients.forEach(client -> client.channel().runPendingTasks());
         }
+        if (!fakes.allowsEverything()) {
+            ConformanceRun.needsFakes();
+        }
+        if (remote != null) {
+            remote.exchange(fakes);
+        }
     }
 
     /** Advances the clock and runs the tasks that become due. */
     public void pass(Duration time) {
+        ConformanceRun.needsFakes();
         if (time.compareTo(LAST_ROUND.multipliedBy(2)) > 0) {
             comeRoundAfter(time.minus(LAST_ROUND));
             comeRoundAfter(LAST_ROUND);
@@ -226,10 +253,12 @@ public final class TestGateway implements AutoCloseable {
     }
 
     public long count(String name, String... tags) {
+        ConformanceRun.needsFakes();
         return fakes.meters.count(name, tags);
     }
 
     public long gauge(String name) {
+        ConformanceRun.needsFakes();
         return fakes.meters.gauge(name);
     }
 
@@ -290,7 +319,7 @@ public final class TestGateway implements AutoCloseable {
         assertThat(present()).as("registered connections").isZero();
         assertThat(node.connectionLimiter().status()).startsWith("connections=0 pending=0 ");
         for (String gauge : List.of("mqtt_connections", "mqtt_subscriptions", "mqtt_inflight", "mqtt_cursors_behind")) {
-            assertThat(gauge(gauge)).as(gauge).isZero();
+            assertThat(fakes.meters.gauge(gauge)).as(gauge).isZero();
         }
         assertThat(allocator.metric().usedDirectMemory())
                 .as("direct memory in use")

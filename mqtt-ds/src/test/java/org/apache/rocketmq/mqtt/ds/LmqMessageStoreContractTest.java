@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.common.port.MessageStoreContract;
+import org.apache.rocketmq.mqtt.common.kit.MessageStoreContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 

@@ -2,10 +2,10 @@
 package org.apache.rocketmq.mqtt.ds;
 
 import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.kit.StoreContract.Subject;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.apache.rocketmq.mqtt.common.port.StoreContract.Subject;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -17,16 +17,27 @@ final class TestDataServer implements AutoCloseable {
     private final InMemoryRoutes routes = new InMemoryRoutes();
     private final InMemoryMetadata metadata = new InMemoryMetadata(routes);
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
-    private final DataServer server = new DataServer(
-            new TestSettings(SharedRocketMq.get().namesrvAddr()).build(),
-            TestSettings.singleNode(routes, metadata, metadata),
-            scheduler,
-            new PauseDetector(),
-            Tracer.NONE,
-            new CountingMeters());
+    private DataServer server = start();
 
-    TestDataServer() {
-        server.start(Duration.ofSeconds(20));
+    private DataServer start() {
+        DataServer started = new DataServer(
+                new TestSettings(SharedRocketMq.get().namesrvAddr()).build(),
+                TestSettings.singleNode(routes, metadata, metadata),
+                scheduler,
+                new PauseDetector(),
+                Tracer.NONE,
+                new CountingMeters());
+        started.start(Duration.ofSeconds(20));
+        return started;
+    }
+
+    void restart() {
+        server.close();
+        server = start();
+    }
+
+    DataServer data() {
+        return server;
     }
 
     Subject subject() {

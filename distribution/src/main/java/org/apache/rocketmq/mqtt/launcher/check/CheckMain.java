@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
+import org.apache.rocketmq.mqtt.launcher.StorePlugin;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 
@@ -46,11 +47,26 @@ public final class CheckMain {
         if (!settings.acl().file().map(file -> checkRules(file, out)).orElse(true)) {
             return CONFIGURATION;
         }
+        if (settings.ownStore().isPresent()) {
+            return checkStore(settings, out);
+        }
         return switch (ClusterCheck.run(settings.store(), settings.nameServerSetting(), out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;
         };
+    }
+
+    /** Does not start the store, since a running gateway may be using its files. */
+    private static int checkStore(Settings settings, PrintStream out) {
+        try {
+            out.println("the store " + StorePlugin.create(settings).getClass().getName()
+                    + " accepts its parameters; it was not started, and RocketMQ is not needed");
+            return PASSED;
+        } catch (ConfigurationException e) {
+            e.faults().forEach(out::println);
+            return CONFIGURATION;
+        }
     }
 
     /** Prints the errors or warnings, and returns whether a gateway would start with the rules. */

@@ -39,7 +39,9 @@ final class FileCheck {
         }
         String page = OF_AUTHENTICATION.contains(key)
                 ? "authentication.md"
-                : OF_AUTHORIZATION.contains(key) ? "authorization.md" : "tls.md";
+                : OF_AUTHORIZATION.contains(key)
+                        ? "authorization.md"
+                        : key.equals(StoreKeys.PLUGIN_FILE) ? "stores.md" : "tls.md";
         return "to create it, see docs/" + page;
     }
 }

@@ -32,6 +32,7 @@ final class Keys {
             RocketMqKeys.TOPICS,
             RocketMqKeys.STORAGE,
             RocketMqKeys.TLS,
+            StoreKeys.STORE,
             AuthKeys.PASSWORD_FILE,
             AuthKeys.TOKENS,
             AuthKeys.CERTIFICATES,

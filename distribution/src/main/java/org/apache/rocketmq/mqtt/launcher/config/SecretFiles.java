@@ -26,6 +26,7 @@ final class SecretFiles {
             MetaKeys.TLS_KEY,
             AdminKeys.TLS_KEY,
             AuthKeys.PLUGIN_FILE,
+            StoreKeys.PLUGIN_FILE,
             AclKeys.PLUGIN_FILE);
 
     private static final List<Key<String>> TRUSTED = List.of(

@@ -43,6 +43,7 @@ import org.apache.rocketmq.mqtt.meta.MetaSettings;
  * @param extension Spring configuration class with beans that replace parts of the gateway
  * @param warnings lines to log at start
  * @param hostWarnings more lines, about limits of this host
+ * @param ownStore class of the user that replaces RocketMQ
  */
 public record Settings(
         StoreSettings store,
@@ -64,6 +65,7 @@ public record Settings(
         Optional<LinkSettings> fronts,
         DeviceSettings devices,
         AmqpChoice amqp,
+        Optional<AccessSettings.Own> ownStore,
         EffectiveSettings effective) {
 
     /** Without the list of keys and values that the REST API shows. */
@@ -104,6 +106,7 @@ public record Settings(
                 Optional.empty(),
                 DeviceSettings.defaults(),
                 AmqpChoice.OFF,
+                Optional.empty(),
                 EffectiveSettings.UNKNOWN);
     }
 
@@ -165,6 +168,7 @@ public record Settings(
         SecretFiles.check(checked, privateKeys(listeners.all()));
         AclChoice acl = AclChoice.of(checked);
         DeviceSettings devices = DeviceSettings.of(checked);
+        Optional<AccessSettings.Own> ownStore = StoreChoice.read(checked, environment);
         int packetSize = checked.get(LimitKeys.MAX_PACKET_SIZE);
         if (packetSize > StoreSettings.LARGEST_MESSAGE) {
             checked.warn(checked.where(LimitKeys.MAX_PACKET_SIZE) + ": " + packetSize + " (expected: at most "
@@ -193,6 +197,7 @@ public record Settings(
                 fronts,
                 devices,
                 listeners.amqp(isTrial),
+                ownStore,
                 EffectiveSettings.of(checked));
     }
 

@@ -15,6 +15,11 @@ public interface SystemSource {
 
     List<Broker> brokers();
 
+    /** Null if the gateway uses RocketMQ. */
+    default @Nullable OwnStore store() {
+        return null;
+    }
+
     /** The settings of brokers that {@code mqtt.sh check} would name, the most severe first. */
     List<Finding> findings();
 
@@ -51,6 +56,13 @@ public interface SystemSource {
             List<String> capabilities,
             @Nullable Long lightQueues,
             @Nullable Long lightQueueBudget) {}
+
+    /**
+     * The class in {@code storeClass}.
+     *
+     * @param problem why it does not work; null if it does
+     */
+    record OwnStore(String name, @Nullable String problem) {}
 
     /** @param severity error, or advice if the broker works with a limit or at a cost */
     record Finding(String broker, String severity, String key, String found, String expected, String meaning) {}

@@ -92,7 +92,7 @@ public record MessageResource(
                 ApiException.Code.NOT_FOUND,
                 "message: " + id
                         + dueAt.map(time -> " is delayed until " + time + " (expected: a published one; see /delayed)")
-                                .orElse(" (expected: one that RocketMQ has stored and not deleted)"));
+                                .orElse(" (expected: one that is stored and not deleted)"));
     }
 
     private CompletionStage<SubscriberPage> subscribers(Request request) {

@@ -21,6 +21,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /** Retained messages. Changes have no effect on present subscribers. */
@@ -121,6 +123,9 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
             return CompletableFuture.completedStage(message);
         }
         return archive.lastRetained(message.topic())
+                .exceptionallyCompose(fault -> GatewayException.of(fault).category() == Category.REFUSED
+                        ? CompletableFuture.completedStage(Optional.empty()) // this store has no proof
+                        : CompletableFuture.failedStage(fault))
                 .thenApply(last -> last.filter(each -> Objects.equals(each.publisher(), message.publisher())
                                         && Arrays.equals(
                                                 each.payload().bytes(),

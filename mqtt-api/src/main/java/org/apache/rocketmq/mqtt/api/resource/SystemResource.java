@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.report.SystemSource.Broker;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Finding;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Machine;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Member;
+import org.apache.rocketmq.mqtt.api.report.SystemSource.OwnStore;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Webhook;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,8 @@ public final class SystemResource {
             Machine machine,
             List<Broker> brokers,
             List<Finding> findings,
-            @Nullable Webhook webhook) {}
+            @Nullable Webhook webhook,
+            @Nullable OwnStore store) {}
 
     /** What a gateway uses. The rates are those of the last ten seconds, and null just after a start. */
     record Usage(
@@ -66,6 +69,7 @@ public final class SystemResource {
             List<Broker> brokers,
             List<Finding> findings,
             @Nullable Webhook webhook,
+            @Nullable OwnStore store,
             List<Unreached> unreached) {}
 
     public SystemResource(SystemSource source, ChartRecorder charts, GatewayCalls calls) {
@@ -76,8 +80,13 @@ public final class SystemResource {
                 "system.describe",
                 NoDetails.class,
                 Part.class,
-                question -> CompletableFuture.completedStage(
-                        new Part(self, source.machine(), source.brokers(), source.findings(), source.webhook())));
+                question -> CompletableFuture.completedStage(new Part(
+                        self,
+                        source.machine(),
+                        source.brokers(),
+                        source.findings(),
+                        source.webhook(),
+                        source.store())));
     }
 
     public List<Route> routes() {
@@ -107,6 +116,10 @@ public final class SystemResource {
                 parts.stream()
                         .flatMap(part -> Stream.ofNullable(part.webhook))
                         .reduce(SystemResource::sum)
+                        .orElse(null),
+                parts.stream()
+                        .flatMap(part -> Stream.ofNullable(part.store))
+                        .max(Comparator.comparing(store -> store.problem() != null))
                         .orElse(null),
                 answers.unreached());
     }

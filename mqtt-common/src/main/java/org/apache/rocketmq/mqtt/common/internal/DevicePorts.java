@@ -1,66 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
-import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.jspecify.annotations.Nullable;
-
 /** What the gateway offers beyond MQTT. */
 public record DevicePorts(Delays delays, Receipts receipts, Replays replays) {
-    private static final Missing MISSING = new Missing();
+    private static final Unavailable MISSING = new Unavailable("a gateway whose parts no plug-in replaces");
 
     /** For parts that a plug-in creates with a constructor of an earlier release. Refuses everything. */
     public static final DevicePorts NONE = new DevicePorts(MISSING, MISSING, MISSING);
-
-    private static final class Missing implements Delays, Receipts, Replays {
-        private static <T> CompletionStage<T> refuse(String what) {
-            return CompletableFuture.failedStage(new GatewayException(
-                    Category.REFUSED,
-                    what + " are not available (expected: a gateway whose parts no plug-in replaces)"));
-        }
-
-        @Override
-        public CompletionStage<Void> add(Message message, String key, boolean mayBePublished) {
-            return refuse("delayed messages");
-        }
-
-        @Override
-        public CompletionStage<Message> expect(Message message, String reference, String key) {
-            return refuse("receipts");
-        }
-
-        @Override
-        public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
-            return refuse("receipts");
-        }
-
-        @Override
-        public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
-            return refuse("replays");
-        }
-
-        @Override
-        public @Nullable Replay open(TopicFilter topics, ClientId reader, ReplayPosition from) {
-            return null;
-        }
-
-        @Override
-        public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message) {
-            return CompletableFuture.completedStage(Optional.empty());
-        }
-
-        @Override
-        public CompletionStage<List<Status>> running() {
-            return CompletableFuture.completedStage(List.of());
-        }
-    }
 }

@@ -11,7 +11,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 /**
  * Finds stored messages by their ids, for operators. Safe for any thread; no method blocks.
  *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
+ * <p>Internal: it connects the modules of the gateway, and a {@link Store} needs only its records. Its methods stay as they are; new
  * ones belong in {@code common.internal}.
  */
 public interface MessageArchive {

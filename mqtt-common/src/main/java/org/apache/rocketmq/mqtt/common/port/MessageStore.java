@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
-/** Stores application messages in RocketMQ. */
+/** Stores application messages, in RocketMQ or in a {@link Store}. */
 public interface MessageStore {
 
     /**

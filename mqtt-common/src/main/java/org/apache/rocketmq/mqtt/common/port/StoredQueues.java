@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks into light queues without a subscription, for operators. Never creates a queue. Safe for any thread.
  *
- * <p>Internal: it connects the modules of the gateway, and plug-ins do not need it. Its methods stay as they are; new
+ * <p>Internal: it connects the modules of the gateway, and a {@link Store} needs only its records. Its methods stay as they are; new
  * ones belong in {@code common.internal}.
  */
 public interface StoredQueues {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.kit.MessageStoreContract;
+
 /** Windows of four messages, so that most reads need a fetch. */
 final class InMemoryMessageStoreOfTwoBrokersTest extends MessageStoreContract {
 

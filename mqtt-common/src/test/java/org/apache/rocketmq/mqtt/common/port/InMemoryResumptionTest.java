@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import org.apache.rocketmq.mqtt.common.kit.ResumptionContract;
+
 final class InMemoryResumptionTest extends ResumptionContract {
 
     @Override

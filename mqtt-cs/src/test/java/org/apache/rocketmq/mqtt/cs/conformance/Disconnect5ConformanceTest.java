@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Refused;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.ChallengeAuthenticator;
+import org.apache.rocketmq.mqtt.cs.ConformanceRun;
 import org.apache.rocketmq.mqtt.cs.PacketText5;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
@@ -163,6 +164,7 @@ final class Disconnect5ConformanceTest {
     /** Clients may stay away after 0x8E, because another one uses their id. */
     @Test
     void tellsATakeoverFromALostLease() {
+        ConformanceRun.needsFakes();
         TestClient first = connected();
         connected();
         assertThat(received(first)).containsExactly("DISCONNECT 0x8E {reasonString=taken_over}");

@@ -33,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ConformanceRun;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -63,9 +64,8 @@ final class Message5ConformanceTest {
 
     /** Stores a message that expires after a time, which may be negative. */
     private void storeExpiring(String payload, int qos, long millis) {
-        gateway.fakes.store.append(new Message(new TopicName("a"), Payload.ofUtf8(payload), Qos.of(qos), false, null)
+        gateway.store(new Message(new TopicName("a"), Payload.ofUtf8(payload), Qos.of(qos), false, null)
                 .with(PublishProperties.NONE.expiringAt(System.currentTimeMillis() + millis)));
-        gateway.run();
     }
 
     private static long expiryIn(String packet) {
@@ -255,6 +255,7 @@ final class Message5ConformanceTest {
 
     @Test
     void completesAMessageThatExpiresInFlight_MQTT5_4_3_3_7_MQTT5_4_3_3_13() {
+        ConformanceRun.needsFakes();
         Message expired = new Message(new TopicName("a"), Payload.ofUtf8("m"), Qos.EXACTLY_ONCE, true, null)
                 .with(PublishProperties.NONE.expiringAt(1));
         ClaimRequest earlier = new ClaimRequest(new ClientId("c"), true, ClaimRequest.LONGEST, null, Map.of());

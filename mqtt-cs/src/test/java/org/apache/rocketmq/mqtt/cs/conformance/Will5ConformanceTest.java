@@ -34,6 +34,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.cs.AlsoWithMoves;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Bytes5;
+import org.apache.rocketmq.mqtt.cs.ConformanceRun;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -72,6 +73,7 @@ final class Will5ConformanceTest {
     }
 
     private void delayPasses() {
+        ConformanceRun.needsFakes();
         gateway.fakes.metadata.willDelayPasses(new ClientId("device"));
         gateway.run();
     }

@@ -25,6 +25,19 @@ final class EventHistory implements StoredClientEvents {
             .thenComparingLong(event -> event.get("sequence").getAsLong())
             .reversed();
 
+    /** For a gateway without RocketMQ. */
+    static final StoredClientEvents NONE = new StoredClientEvents() {
+        @Override
+        public boolean areStored() {
+            return false;
+        }
+
+        @Override
+        public CompletionStage<List<String>> find(ClientId client, long beforeMillis, int most) {
+            return CompletableFuture.completedStage(List.of());
+        }
+    };
+
     private final String topic;
     private final Cluster cluster;
 

@@ -38,7 +38,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     private static final long CLOSE_SECONDS = 3;
 
     private final List<EventBuffer> buffers = new ArrayList<>();
-    private final EventHistory history;
+    private StoredClientEvents history = EventHistory.NONE;
     private @Nullable FiguresPublisher figuresPublisher;
     private @Nullable Webhook webhook;
     private @Nullable TopicFollower webhookSender;
@@ -62,11 +62,15 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             FigureSource figures,
             Scheduler scheduler,
             Meters meters) {
+        this(
+                new SystemMessages(routes, stores.queues()),
+                routes,
+                gateways,
+                settings.figures() ? figures : null,
+                scheduler,
+                meters);
         String self = gateways.nodes().self();
-        SystemMessages messages = new SystemMessages(routes, stores.queues());
-        ClientTopics mqttTopics = new ClientTopics(self, messages, meters);
-        routes.listen(mqttTopics);
-        buffers.add(new EventBuffer(mqttTopics, scheduler, meters));
+
         history = new EventHistory(settings.topic(), stores.cluster());
         if (!settings.topic().isEmpty()) {
             EventTopic topic = new EventTopic(
@@ -92,7 +96,24 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             webhookSender = sender;
             gateways.duties().join(WEBHOOK_DUTY, sender);
         });
-        if (settings.figures()) {
+    }
+
+    /**
+     * Publishes only to MQTT subscribers, which needs no RocketMQ.
+     *
+     * @param figures null if they are not published
+     */
+    public EventPublisher(
+            SystemMessages messages,
+            RouteTable routes,
+            Gateways gateways,
+            @Nullable FigureSource figures,
+            Scheduler scheduler,
+            Meters meters) {
+        ClientTopics mqttTopics = new ClientTopics(gateways.nodes().self(), messages, meters);
+        routes.listen(mqttTopics);
+        buffers.add(new EventBuffer(mqttTopics, scheduler, meters));
+        if (figures != null) {
             FiguresPublisher publisher =
                     new FiguresPublisher(figures, gateways.nodes(), gateways.peers(), messages, scheduler);
             figuresPublisher = publisher;

@@ -52,7 +52,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
         List<Message> messages = entries.stream().map(this::eventOf).toList();
         CompletionStage<Set<Object>> unsent = events.sendOnce(messages).thenApply(Set::copyOf);
         return IntStream.range(0, entries.size())
-                .mapToObj(i -> toSubscribers(entries.get(i)).thenAcceptBoth(unsent, (done, failed) -> {
+                .mapToObj(i -> publish(entries.get(i), subscribers).thenAcceptBoth(unsent, (done, failed) -> {
                     if (failed.contains(messages.get(i))) {
                         throw new GatewayException(Category.RETRY, "topic " + topic + " has not stored it");
                     }
@@ -65,7 +65,13 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
         return events.message(ReceiptJson.TYPE, keyOf(messageIdIn(body)), body);
     }
 
-    private CompletionStage<Void> toSubscribers(Entry entry) {
+    /** Publishes receipts only to MQTT subscribers, which needs no RocketMQ. */
+    public static TimetableWorker.Work onlyTo(SystemMessages subscribers) {
+        return (entries, sure) ->
+                entries.stream().map(entry -> publish(entry, subscribers)).toList();
+    }
+
+    private static CompletionStage<Void> publish(Entry entry, SystemMessages subscribers) {
         return subscribers.publish(
                 entry.message(),
                 filter -> SystemTopics.showsClients(filter.value())

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -17,12 +18,19 @@ import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher.QueueStore;
 import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 
 /** Publishes messages of the gateway itself to MQTT subscribers. Backend services do not receive them. Any thread. */
-final class SystemMessages {
+public final class SystemMessages {
 
     private final RouteTable routes;
+    private final Function<TopicFilter, QueueName> names;
     private final QueueStore store;
 
     SystemMessages(RouteTable routes, QueueStore store) {
+        this(routes, LmqNames::of, store);
+    }
+
+    /** @param names the queue of each filter in the store */
+    public SystemMessages(RouteTable routes, Function<TopicFilter, QueueName> names, QueueStore store) {
+        this.names = names;
         this.routes = routes;
         this.store = store;
     }
@@ -42,7 +50,7 @@ final class SystemMessages {
         Set<QueueName> queues = new LinkedHashSet<>();
         routes.match(message.topic(), filter -> {
             if (mayReceive.test(filter)) {
-                queues.add(LmqNames.of(filter));
+                queues.add(names.apply(filter));
             }
         });
         return queues.isEmpty()

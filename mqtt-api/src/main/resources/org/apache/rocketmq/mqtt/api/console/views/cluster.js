@@ -23,13 +23,20 @@ export const cluster = {
   render: ({ state, system }) => html`
     ${state.problems.length ? verdict(findingsOf(state.problems)) : nothing}
     ${gatewayTable(state.gateways.map((gateway) => ({ ...gateway, usage: system.gateways.find(({ name }) => name === gateway.name) })))}
-    ${brokerTable(system.brokers, state.problems)} ${findingTable(system.findings)}
+    ${system.store ? storeBox(system.store) : html`${brokerTable(system.brokers, state.problems)} ${findingTable(system.findings)}`}
     <div class="columns">
       <section>${memberTable(system.members)}</section>
       ${webhookBox(system.webhook)}
     </div>
   `,
 };
+
+function storeBox({ name, problem }) {
+  return html`<section class="box">
+    <h2>${t('store')}</h2>
+    <p><code class="id">${name}</code> <span class="state ${problem ? 'error' : 'ok'}">${problem ? visible(problem) : t('brokerState.ok')}</span></p>
+  </section>`;
+}
 
 function findingTable(items) {
   return table({

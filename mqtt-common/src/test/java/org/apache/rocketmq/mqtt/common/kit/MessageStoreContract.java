@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.port;
+package org.apache.rocketmq.mqtt.common.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -12,11 +12,15 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +31,7 @@ public abstract class MessageStoreContract extends StoreContract {
     void deliversMessagesAfterTheStartPointInOrder() {
         QueueFollower reader = subscribe(root + "/a");
         IntStream.range(0, 50).forEach(i -> publish(root + "/a", "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 50);
+        eventually().until(() -> reader.count() == 50);
         assertThat(reader.payloads())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 50).mapToObj(i -> "m" + i).toList());
@@ -37,10 +41,10 @@ public abstract class MessageStoreContract extends StoreContract {
     void skipsMessagesBeforeTheStartPoint() {
         QueueFollower first = subscribe(root + "/a");
         publish(root + "/a", "before");
-        await().atMost(PATIENCE).until(() -> first.count() == 1);
+        eventually().until(() -> first.count() == 1);
         QueueFollower second = subscribe(root + "/a");
         publish(root + "/a", "after");
-        await().atMost(PATIENCE).until(() -> second.count() >= 1 && first.count() == 2);
+        eventually().until(() -> second.count() >= 1 && first.count() == 2);
         assertThat(second.payloads()).containsExactly("after");
     }
 
@@ -54,7 +58,7 @@ public abstract class MessageStoreContract extends StoreContract {
                 true,
                 new ClientId("publisher"));
         join(subject.store().append(message));
-        await().atMost(PATIENCE).until(() -> reader.count() == 1);
+        eventually().until(() -> reader.count() == 1);
         Message read = reader.messages().get(0).message();
         assertThat(read.topic()).isEqualTo(message.topic());
         assertThat(read.payload().bytes()).isEqualTo(message.payload().bytes());
@@ -63,10 +67,75 @@ public abstract class MessageStoreContract extends StoreContract {
     }
 
     @Test
+    void keepsThePropertiesOfMqtt5TheRevisionAndTheRequestForAReceipt() {
+        QueueFollower reader = subscribe(root + "/a");
+        PublishProperties properties = new PublishProperties(
+                        true,
+                        System.currentTimeMillis() + 3_600_000,
+                        "text/plain",
+                        new TopicName("answers/é"),
+                        Payload.of(new byte[] {0, -1}),
+                        List.of(
+                                new PublishProperties.UserProperty("b", "1"),
+                                new PublishProperties.UserProperty("a", ""),
+                                new PublishProperties.UserProperty("b", "2")))
+                .withReceipt(new ReceiptRequest(root + "." + "A".repeat(32), "order-7"));
+        Message message = new Message(
+                new TopicName(root + "/a"),
+                Payload.ofUtf8("m"),
+                Qos.AT_LEAST_ONCE,
+                true,
+                new ClientId("publisher"),
+                7,
+                properties);
+        join(subject.store().append(message));
+
+        eventually().until(() -> reader.count() == 1);
+        assertThat(reader.messages().get(0).message())
+                .usingRecursiveComparison()
+                .withEqualsForType((one, other) -> Arrays.equals(one.bytes(), other.bytes()), Payload.class)
+                .isEqualTo(message);
+    }
+
+    /** A session merges its queues by these positions, and sends a message with a known position only once. */
+    @Test
+    void givesAMessageOnePositionInAllItsQueues() {
+        QueueFollower exact = subscribe(root + "/a");
+        QueueFollower all = subscribe(root + "/#");
+        publish(root + "/a", "m");
+
+        eventually().until(() -> exact.count() == 1 && all.count() == 1);
+        assertThat(exact.messages().get(0).commitLogOffset())
+                .isEqualTo(all.messages().get(0).commitLogOffset());
+    }
+
+    @Test
+    void reportsAChangeOfAQueue() {
+        TopicFilter filter = new TopicFilter(root + "/a");
+        join(subject.routes().add(filter));
+        CountDownLatch changed = new CountDownLatch(1);
+        LightQueues.QueueListener listener = new LightQueues.QueueListener() {
+            @Override
+            public void onNews(SharedQueue queue) {}
+
+            @Override
+            public void onChange() {
+                changed.countDown();
+            }
+        };
+        interests.add(subject.queues()
+                .watch(subject.queues().queueOf(filter), join(subject.queues().startPoint(filter)), listener, loop));
+
+        publish(root + "/a", "m");
+
+        awaitUninterruptibly(changed);
+    }
+
+    @Test
     void keepsAnEmptyPayload() {
         QueueFollower reader = subscribe(root + "/a");
         publish(root + "/a", "");
-        await().atMost(PATIENCE).until(() -> reader.count() == 1);
+        eventually().until(() -> reader.count() == 1);
         assertThat(reader.messages().get(0).message().payload().isEmpty()).isTrue();
     }
 
@@ -74,7 +143,7 @@ public abstract class MessageStoreContract extends StoreContract {
     void offsetsHaveNoGapsAndCommitLogOffsetsGrow() {
         QueueFollower reader = subscribe(root + "/#");
         IntStream.range(0, 20).forEach(i -> publish(root + "/" + i % 3, "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 20);
+        eventually().until(() -> reader.count() == 20);
         for (List<StoredMessage> ofOneBroker : reader.messagesByBroker()) {
             for (int i = 1; i < ofOneBroker.size(); i++) {
                 StoredMessage before = ofOneBroker.get(i - 1);
@@ -91,9 +160,9 @@ public abstract class MessageStoreContract extends StoreContract {
         QueueFollower rest = subscribe(root + "/#");
         QueueFollower other = subscribe(root + "/a/c");
         publish(root + "/a/b", "m");
-        await().atMost(PATIENCE).until(() -> exact.count() == 1 && oneLevel.count() == 1 && rest.count() == 1);
+        eventually().until(() -> exact.count() == 1 && oneLevel.count() == 1 && rest.count() == 1);
         publish(root + "/a/c", "last");
-        await().atMost(PATIENCE).until(() -> other.count() == 1);
+        eventually().until(() -> other.count() == 1);
         assertThat(other.payloads()).containsExactly("last");
         assertThat(exact.payloads()).containsExactly("m");
     }
@@ -104,7 +173,7 @@ public abstract class MessageStoreContract extends StoreContract {
         QueueFollower slash = subscribe(root + "/a/");
         publish(root + "/a/", "with slash");
         publish(root + "/a", "without");
-        await().atMost(PATIENCE).until(() -> plain.count() == 1 && slash.count() == 1);
+        eventually().until(() -> plain.count() == 1 && slash.count() == 1);
         assertThat(plain.payloads()).containsExactly("without");
         assertThat(slash.payloads()).containsExactly("with slash");
     }
@@ -114,7 +183,7 @@ public abstract class MessageStoreContract extends StoreContract {
         join(subject.store().append(message(root + "/unheard", "m")));
         QueueFollower late = subscribe(root + "/unheard");
         publish(root + "/unheard", "heard");
-        await().atMost(PATIENCE).until(() -> late.count() >= 1);
+        eventually().until(() -> late.count() >= 1);
         assertThat(late.payloads()).containsExactly("heard");
     }
 
@@ -123,12 +192,12 @@ public abstract class MessageStoreContract extends StoreContract {
         TopicFilter filter = new TopicFilter(root + "/a");
         QueueFollower reader = subscribe(root + "/a");
         publish(root + "/a", "m0");
-        await().atMost(PATIENCE).until(() -> reader.count() == 1);
+        eventually().until(() -> reader.count() == 1);
         subject.routes().remove(filter);
         publish(root + "/a", "unwanted");
         join(subject.routes().add(filter));
         publish(root + "/a", "m1");
-        await().atMost(PATIENCE).until(() -> reader.count() == 2);
+        eventually().until(() -> reader.count() == 2);
         assertThat(reader.payloads()).containsExactly("m0", "m1");
     }
 
@@ -145,7 +214,7 @@ public abstract class MessageStoreContract extends StoreContract {
         join(subject.queues().routeAdded(filter));
         publish(root + "/a", "later");
 
-        await().atMost(PATIENCE).until(() -> reader.count() > 0);
+        eventually().until(() -> reader.count() > 0);
         assertThat(reader.payloads()).containsExactly("later");
     }
 
@@ -155,9 +224,9 @@ public abstract class MessageStoreContract extends StoreContract {
         QueueFollower first = subscribe(root + "/a");
         StartPoint before = join(subject.queues().startPoint(filter));
         publish(root + "/a", "m");
-        await().atMost(PATIENCE).until(() -> first.count() == 1);
+        eventually().until(() -> first.count() == 1);
         QueueFollower second = watch(subject.queues().queueOf(filter), before);
-        await().atMost(PATIENCE).until(() -> second.count() == 1);
+        eventually().until(() -> second.count() == 1);
     }
 
     @Test
@@ -165,11 +234,11 @@ public abstract class MessageStoreContract extends StoreContract {
         QueueFollower closed = subscribe(root + "/a");
         QueueFollower open = subscribe(root + "/a");
         publish(root + "/a", "m0");
-        await().atMost(PATIENCE).until(() -> closed.count() == 1 && open.count() == 1);
+        eventually().until(() -> closed.count() == 1 && open.count() == 1);
         interests.get(0).close();
         interests.get(0).close();
         publish(root + "/a", "m1");
-        await().atMost(PATIENCE).until(() -> open.count() == 2);
+        eventually().until(() -> open.count() == 2);
         assertThat(closed.count()).isEqualTo(1);
     }
 
@@ -180,7 +249,7 @@ public abstract class MessageStoreContract extends StoreContract {
         loop.execute(() -> awaitUninterruptibly(busy));
         IntStream.range(0, 30).forEach(i -> publish(root + "/a", "m" + i));
         busy.countDown();
-        await().atMost(PATIENCE).until(() -> reader.count() == 30);
+        eventually().until(() -> reader.count() == 30);
         assertThat(reader.told()).isLessThan(30);
     }
 
@@ -188,7 +257,7 @@ public abstract class MessageStoreContract extends StoreContract {
     void locatesTheFirstMessageAfterACommitLogOffset() {
         QueueFollower reader = subscribe(root + "/a");
         IntStream.range(0, 5).forEach(i -> publish(root + "/a", "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 5);
+        eventually().until(() -> reader.count() == 5);
         SharedQueue queue = reader.queue();
         for (StoredMessage message : reader.messages()) {
             assertThat(join(queue.locate(message.commitLogOffset()))).isEqualTo(message.offset());
@@ -200,7 +269,7 @@ public abstract class MessageStoreContract extends StoreContract {
     void fetchesFromAnOffset() {
         QueueFollower reader = subscribe(root + "/a");
         IntStream.range(0, 10).forEach(i -> publish(root + "/a", "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 10);
+        eventually().until(() -> reader.count() == 10);
         long first = reader.messages().get(0).offset();
         Slice slice = join(reader.queue().fetch(first + 4, 3));
         assertThat(slice.messages()).isNotEmpty().hasSizeLessThanOrEqualTo(3);
@@ -212,7 +281,7 @@ public abstract class MessageStoreContract extends StoreContract {
     void fetchesNothingAtTheEnd() {
         QueueFollower reader = subscribe(root + "/a");
         publish(root + "/a", "m");
-        await().atMost(PATIENCE).until(() -> reader.count() == 1);
+        eventually().until(() -> reader.count() == 1);
         long end = reader.queue().window().end();
         Slice slice = join(reader.queue().fetch(end, 10));
         assertThat(slice.messages()).isEmpty();
@@ -228,7 +297,7 @@ public abstract class MessageStoreContract extends StoreContract {
         publish(root + "/p2p/" + root, "for you");
         publish(root + "/p2p/" + root + "-other", "for another");
         publish(root + "/p2p/" + root, "again");
-        await().atMost(PATIENCE).until(() -> reader.count() == 2);
+        eventually().until(() -> reader.count() == 2);
         assertThat(reader.payloads()).containsExactly("for you", "again");
         subject.routes().removePeer(client);
     }
@@ -241,7 +310,7 @@ public abstract class MessageStoreContract extends StoreContract {
             stages.add(subject.store().append(message(root + "/a", "m" + i)));
         }
         stages.forEach(StoreContract::join);
-        await().atMost(PATIENCE).until(() -> reader.count() == 200);
+        eventually().until(() -> reader.count() == 200);
         assertThat(reader.payloads())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 200).mapToObj(i -> "m" + i).toList());

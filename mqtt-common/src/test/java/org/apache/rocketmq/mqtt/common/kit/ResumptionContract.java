@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.port;
+package org.apache.rocketmq.mqtt.common.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,9 @@ public abstract class ResumptionContract extends StoreContract {
         StartPoint from = join(subject.queues().startPoint(filter));
         IntStream.range(0, 40).forEach(i -> publish(root + "/a", "m" + i));
         QueueFollower reader = resume(subject.queues().queueOf(filter), from);
-        await().atMost(PATIENCE).until(() -> reader.count() == 40);
+        eventually().until(() -> reader.count() == 40);
         publish(root + "/a", "live");
-        await().atMost(PATIENCE).until(() -> reader.count() == 41);
+        eventually().until(() -> reader.count() == 41);
         assertThat(reader.payloads()).startsWith("m0", "m1").endsWith("m39", "live");
     }
 
@@ -48,9 +48,9 @@ public abstract class ResumptionContract extends StoreContract {
         publish(root + "/a", "m0");
         QueueFollower live = subscribe(root + "/a");
         publish(root + "/a", "m1");
-        await().atMost(PATIENCE).until(() -> live.count() == 1);
+        eventually().until(() -> live.count() == 1);
         QueueFollower back = resume(subject.queues().queueOf(filter), from);
-        await().atMost(PATIENCE).until(() -> back.count() == 2);
+        eventually().until(() -> back.count() == 2);
         assertThat(back.payloads()).containsExactly("m0", "m1");
         assertThat(live.payloads()).containsExactly("m1");
     }
@@ -62,14 +62,14 @@ public abstract class ResumptionContract extends StoreContract {
         StartPoint from = join(subject.queues().startPoint(filter));
         QueueFollower reader = resume(subject.queues().queueOf(filter), from);
         publish(root + "/a", "first");
-        await().atMost(PATIENCE).until(() -> reader.count() == 1);
+        eventually().until(() -> reader.count() == 1);
     }
 
     @Test
     void readsOneEntryAgain() {
         QueueFollower reader = subscribe(root + "/a");
         IntStream.range(0, 3).forEach(i -> publish(root + "/a", "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 3);
+        eventually().until(() -> reader.count() == 3);
         StoredMessage entry = reader.messages().get(1);
         SharedQueue queue = reader.queue();
         long place = entry.commitLogOffset();
@@ -85,7 +85,7 @@ public abstract class ResumptionContract extends StoreContract {
     void doesNotReadAReplacedEntry() {
         QueueFollower reader = subscribe(root + "/a");
         IntStream.range(0, 3).forEach(i -> publish(root + "/a", "m" + i));
-        await().atMost(PATIENCE).until(() -> reader.count() == 3);
+        eventually().until(() -> reader.count() == 3);
         StoredMessage entry = reader.messages().get(1);
         SharedQueue queue = reader.queue();
         long place = entry.commitLogOffset();
@@ -105,7 +105,7 @@ public abstract class ResumptionContract extends StoreContract {
         join(subject.store().appendOnce(message(root + "/a", "once"), key, true));
         join(subject.store().appendOnce(message(root + "/a", "another"), key + "2", true));
         publish(root + "/a", "last");
-        await().atMost(PATIENCE).until(() -> reader.payloads().contains("last"));
+        eventually().until(() -> reader.payloads().contains("last"));
         assertThat(reader.payloads()).containsExactly("once", "another", "last");
     }
 
@@ -122,7 +122,7 @@ public abstract class ResumptionContract extends StoreContract {
         join(subject.store().appendOnce(message(root + "/a", "wanted"), root, true, () -> true));
         join(subject.store().appendOnce(message(root + "/a", "there"), root, true, () -> false));
         publish(root + "/a", "last");
-        await().atMost(PATIENCE).until(() -> reader.payloads().contains("last"));
+        eventually().until(() -> reader.payloads().contains("last"));
         assertThat(reader.payloads()).containsExactly("wanted", "last");
     }
 
@@ -136,7 +136,7 @@ public abstract class ResumptionContract extends StoreContract {
         join(subject.retries().setAside(client, message, 1));
         join(subject.retries().setAside(new ClientId(root), message, 1));
         join(subject.retries().setAside(client, message, 7));
-        await().atMost(PATIENCE).until(() -> reader.count() == 2);
+        eventually().until(() -> reader.count() == 2);
         assertThat(reader.messages()).extracting(StoredMessage::attempts).containsExactly(1, 7);
         Message read = reader.messages().get(0).message();
         assertThat(read.topic()).isEqualTo(message.topic());
@@ -155,7 +155,7 @@ public abstract class ResumptionContract extends StoreContract {
         join(subject.retries().bury(client, message(root + "/x", "buried"), "never\u0001 acknowledged"));
         join(subject.retries().setAside(client, message(root + "/x", "set aside"), 1));
         publish(root + "/x", "published");
-        await().atMost(PATIENCE).until(() -> all.payloads().contains("published") && retried.count() == 1);
+        eventually().until(() -> all.payloads().contains("published") && retried.count() == 1);
         assertThat(all.payloads()).doesNotContain("buried", "set aside");
         assertThat(retried.payloads()).containsExactly("set aside");
         subject.routes().remove(new TopicFilter("#"));

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.TraceStep;
+import org.apache.rocketmq.mqtt.common.port.MessageStore;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.Redelivery;
+import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.Store;
+import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the queues and the id of each message for a {@link Store}, which so cannot show it to the wrong client. Any thread. */
+public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
+
+    private final Store store;
+    private final StoreQueues queues;
+    private final RouteTable routes;
+    private final boolean hasPrivateP2p;
+    private final Meters.Timer latency;
+    private final Meters.Counter setAside;
+    private final Meters.Counter buried;
+    private final Meters.Counter lateAnswers;
+    private final Tracer tracer;
+
+    /** @param hasPrivateP2p whether a message that addresses one client is kept from subscribers */
+    public StoreWriter(Store store, RouteTable routes, boolean hasPrivateP2p, Tracer tracer, Meters meters) {
+        this.store = store;
+        this.queues = new StoreQueues(store);
+        this.routes = routes;
+        this.hasPrivateP2p = hasPrivateP2p;
+        this.tracer = tracer;
+        this.latency = meters.timer("mqtt_store_latency");
+        this.setAside = meters.counter("mqtt_retry_set_aside");
+        this.buried = meters.counter("mqtt_retry_buried");
+        this.lateAnswers = meters.discard("answer_late");
+    }
+
+    @Override
+    public CompletionStage<Void> append(Message message) {
+        ReceiptRequest receipt = message.properties().receipt();
+        return publish(message, receipt == null ? StoreArchive.newId() : receipt.messageId(), false, () -> true);
+    }
+
+    /** The store itself decides what subscribers get from memory. */
+    @Override
+    public CompletionStage<Void> append(Message message, PublishHistory history) {
+        return append(message);
+    }
+
+    @Override
+    public CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored, BooleanSupplier permit) {
+        return publish(message, StoreArchive.idOfKey(key), mayBeStored, permit);
+    }
+
+    private CompletionStage<Void> publish(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
+        Set<QueueName> targets = queuesFor(message.topic());
+        if (targets.isEmpty() && message.topic().isReply()) {
+            lateAnswers.increment();
+            return CompletableFuture.completedStage(null);
+        }
+        long start = System.nanoTime();
+        return write(new Store.Write(id, message, targets, 0, null, mayBeStored, permit))
+                .thenRun(() -> {
+                    latency.recordNanos(System.nanoTime() - start);
+                    if (tracer.isActive()) {
+                        tracer.add(TraceStep.ofStored(message, id));
+                    }
+                });
+    }
+
+    private Set<QueueName> queuesFor(TopicName topic) {
+        Set<QueueName> targets = new LinkedHashSet<>();
+        ClientId addressee = topic.isReply() ? null : topic.addressee();
+        if (addressee == null || !hasPrivateP2p) {
+            routes.match(topic, filter -> {
+                // An answer needs no access rule, so only the gateways that wait for answers get it.
+                if (!topic.isReply() || filter.equals(SpecialTopics.ALL_API_ANSWERS)) {
+                    targets.add(queues.queueOf(filter));
+                }
+            });
+        }
+        if (addressee != null && routes.hasPeer(addressee)) {
+            targets.add(queues.peerQueueOf(addressee));
+        }
+        return targets;
+    }
+
+    /** Like {@link #appendOnce}, for a message of the gateway itself that only some subscribers may get. */
+    public CompletionStage<Void> appendTo(
+            Message message, Collection<QueueName> targets, String key, boolean mayBeStored, BooleanSupplier permit) {
+        return write(
+                new Store.Write(StoreArchive.idOfKey(key), message, Set.copyOf(targets), 0, null, mayBeStored, permit));
+    }
+
+    @Override
+    public CompletionStage<Void> setAside(ClientId client, Message message, int attempt) {
+        setAside.increment();
+        return copy(message, queues.retryQueueOf(client), attempt, null);
+    }
+
+    @Override
+    public CompletionStage<Void> bury(ClientId client, Message message, String reason) {
+        buried.increment();
+        return copy(message, queues.deadLetterQueueOf(client), 0, reason);
+    }
+
+    @Override
+    public CompletionStage<Void> deliverAgain(ClientId client, Message message) {
+        return copy(message, queues.peerQueueOf(client), 0, null);
+    }
+
+    private CompletionStage<Void> copy(Message message, QueueName target, int attempts, @Nullable String reason) {
+        return write(
+                new Store.Write(StoreArchive.newId(), message, Set.of(target), attempts, reason, false, () -> true));
+    }
+
+    private CompletionStage<Void> write(Store.Write write) {
+        try {
+            return store.append(write).exceptionallyCompose(StoreWriter::failed);
+        } catch (RuntimeException e) {
+            return failed(e);
+        }
+    }
+
+    /** Callers decide by the category, which other exceptions lack. */
+    private static CompletionStage<Void> failed(Throwable fault) {
+        return CompletableFuture.failedStage(GatewayException.of(fault));
+    }
+}

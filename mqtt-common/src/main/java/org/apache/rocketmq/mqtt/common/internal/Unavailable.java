@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses the features that a gateway lacks.
+ *
+ * @param expected which gateway has them
+ */
+public record Unavailable(String expected) implements Delays, Receipts, Replays {
+
+    public static final Unavailable WITHOUT_ROCKETMQ = new Unavailable("a gateway on RocketMQ, without storeClass");
+
+    /** @param what in the plural */
+    public <T> CompletionStage<T> refuse(String what) {
+        return CompletableFuture.failedStage(
+                new GatewayException(Category.REFUSED, what + " are not available (expected: " + expected + ")"));
+    }
+
+    @Override
+    public CompletionStage<Void> add(Message message, String key, boolean mayBePublished) {
+        return refuse("delayed messages");
+    }
+
+    @Override
+    public CompletionStage<Message> expect(Message message, String reference, String key) {
+        return refuse("receipts");
+    }
+
+    @Override
+    public CompletionStage<Void> report(ClientId client, Message message, Receipts.Outcome outcome) {
+        return refuse("receipts");
+    }
+
+    @Override
+    public CompletionStage<ReplayPosition> start(TopicFilter topics, String from) {
+        return refuse("replays");
+    }
+
+    @Override
+    public Replays.@Nullable Replay open(TopicFilter topics, ClientId reader, ReplayPosition from) {
+        return null;
+    }
+
+    @Override
+    public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued message) {
+        return CompletableFuture.completedStage(Optional.empty());
+    }
+
+    @Override
+    public CompletionStage<List<Replays.Status>> running() {
+        return CompletableFuture.completedStage(List.of());
+    }
+}

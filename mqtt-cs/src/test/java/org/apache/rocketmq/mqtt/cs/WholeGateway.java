@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs;
+
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
+import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Message;
+
+/** A gateway that listens on a port, for a {@link ConformanceRun}. */
+public interface WholeGateway {
+
+    /** Returns when the gateway has accepted the connection. */
+    SocketChannel connect() throws IOException;
+
+    /** Returns when the gateway has done all that follows from the bytes that were sent to it. */
+    void awaitIdle();
+
+    /** Stores a message like another gateway. */
+    void store(Message message);
+
+    /** The messages that were stored since the last call. */
+    List<Message> takeStored();
+
+    /** Deletes all sessions and retained messages. No client is connected. */
+    void clear();
+}
