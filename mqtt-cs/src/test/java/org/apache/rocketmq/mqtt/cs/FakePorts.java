@@ -16,6 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -53,7 +55,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
-import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.jspecify.annotations.Nullable;
 
@@ -175,7 +176,12 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedSessions implements SessionStore, SessionParking {
+    private final class GatedSessions implements SessionStore, SessionParking, DrainedWills {
+        @Override
+        public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+            return writes.pass(() -> metadata.delayWill(claim, delay));
+        }
+
         @Override
         public boolean canPark() {
             return canPark;

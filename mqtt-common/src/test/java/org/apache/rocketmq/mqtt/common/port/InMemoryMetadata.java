@@ -16,8 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
+import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -33,7 +35,6 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * Sessions, wills, retained messages and bookmarks in memory. Adds the routes of stored sessions to the given table.
  * Answers immediately, except for the claim of a parked client. Safe for any thread.
  */
-public final class InMemoryMetadata implements SessionStore, SessionParking, WillStore, RetainedStore, Bookmarks {
+public final class InMemoryMetadata
+        implements SessionStore, SessionParking, DrainedWills, WillStore, RetainedStore, Bookmarks {
 
     private final InMemoryRoutes routes;
     private final Map<ClientId, InMemorySession> sessions = new HashMap<>();
@@ -56,6 +58,7 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> losses = new CopyOnWriteArrayList<>();
     private final List<Runnable> waitingClaims = new ArrayList<>();
+    private final Map<ClientId, DueWill> drained = new HashMap<>();
     private long lastEpoch;
     private int writes;
 
@@ -90,7 +93,8 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
         Claim claim = new Claim(client, ++lastEpoch);
         boolean present = before != null && !before.clean && before.expirySeconds != 0 && !request.cleanStart();
         DueWill overtaken = null;
-        if (before != null && before.will != null && !(present && before.delaysWill())) {
+        drained.remove(client);
+        if (before != null && before.will != null && !before.isDrained && !(present && before.delaysWill())) {
             overtaken = new DueWill(before.claim, before.will);
             due.put(overtaken.key(), overtaken);
         }
@@ -192,6 +196,7 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
         InMemorySession entry = sessions.get(claim.client());
         if (entry != null && isLive(claim)) {
             entry.setExpiry(last);
+            holdDrainedWill(entry);
             if (entry.will != null && !entry.delaysWill()) {
                 makeDue(entry);
             }
@@ -269,6 +274,30 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
         }
     }
 
+    @Override
+    public synchronized CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+        if (isLive(claim)) {
+            Objects.requireNonNull(sessions.get(claim.client())).isDrained = true;
+        }
+        return CompletableFuture.completedStage(null);
+    }
+
+    private void holdDrainedWill(InMemorySession entry) {
+        if (entry.isDrained && entry.will != null && !entry.delaysWill()) {
+            drained.put(entry.claim.client(), new DueWill(entry.claim, entry.will));
+            entry.will = null;
+        }
+    }
+
+    /** Simulates that a drained client has not returned in time. */
+    public synchronized void drainDelayPasses(ClientId client) {
+        DueWill now = drained.remove(client);
+        if (now != null) {
+            due.put(now.key(), now);
+            listeners.forEach(listener -> listener.accept(now));
+        }
+    }
+
     private DueWill makeDue(InMemorySession entry) {
         DueWill now = new DueWill(entry.claim, Objects.requireNonNull(entry.will));
         due.put(now.key(), now);
@@ -305,6 +334,7 @@ public final class InMemoryMetadata implements SessionStore, SessionParking, Wil
         List<DueWill> now = new ArrayList<>();
         for (InMemorySession entry : List.copyOf(sessions.values())) {
             if (isLive(entry.claim)) {
+                holdDrainedWill(entry);
                 if (entry.will != null && !entry.delaysWill()) {
                     now.add(makeDue(entry));
                 }

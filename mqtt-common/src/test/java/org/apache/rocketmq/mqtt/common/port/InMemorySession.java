@@ -15,6 +15,7 @@ final class InMemorySession {
     final Claim claim;
     boolean clean;
     boolean released;
+    boolean isDrained;
     long expirySeconds;
 
     @Nullable

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
-import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -149,12 +150,15 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                     + node.settings().metadataTimeout().toMillis();
         }
         CompletableFuture<Void> answered = unwritten().claimRequested(request.client(), request.cleanStart());
-        return PortCall.invoke(() -> sessions().claim(request)).whenComplete((claimed, fault) -> {
-            if (claimed != null && claimed.isPresent()) {
-                unwritten().claimed(claimed.claim());
-            }
-            answered.complete(null);
-        });
+        return PortCall.invoke(() -> sessions() instanceof OperatorClaims store
+                        ? store.claimForOperator(request)
+                        : sessions().claim(request))
+                .whenComplete((claimed, fault) -> {
+                    if (claimed != null && claimed.isPresent()) {
+                        unwritten().claimed(claimed.claim());
+                    }
+                    answered.complete(null);
+                });
     }
 
     /**

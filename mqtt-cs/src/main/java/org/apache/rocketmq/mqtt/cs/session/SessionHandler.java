@@ -454,6 +454,11 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     @Override
     public void closeAfterAcks(DisconnectReason reason, String detail) {
+        if (reason == DisconnectReason.SHUTDOWN
+                && !inputEnded
+                && ownership.awaitsWillDelay(() -> closeAfterAcks(reason, detail))) {
+            return;
+        }
         Runnable close =
                 reason == DisconnectReason.SHUTDOWN ? () -> closeWhenIdle(reason) : () -> close(reason, detail);
         if (!session.isAccepted() || inputEnded || session.isParking) {

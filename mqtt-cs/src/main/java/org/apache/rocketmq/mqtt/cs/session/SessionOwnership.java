@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -24,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.port.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -58,6 +58,7 @@ public final class SessionOwnership {
     /** Null unless another gateway has accepted the connection. */
     private Ticket.@Nullable Terms moved;
 
+    private @Nullable DrainedWill drainedWill;
     private boolean isStored;
     private boolean ended;
 
@@ -279,6 +280,18 @@ public final class SessionOwnership {
         return Objects.requireNonNull(slot);
     }
 
+    /** Whether a stopping gateway must keep the connection open for now. If so, {@code close} runs later. */
+    boolean awaitsWillDelay(Runnable close) {
+        if (drainedWill == null && hasWill() && !ended) {
+            drainedWill = DrainedWill.delay(node, loop, slot().claim(), () -> {
+                if (!ended) {
+                    close.run();
+                }
+            });
+        }
+        return drainedWill != null && drainedWill.isWaiting();
+    }
+
     /** Why the connection ends after a later claim of the client. */
     DisconnectReason takeoverReason() {
         return System.currentTimeMillis() < slot().sessionChangeUntilMillis
@@ -333,7 +346,9 @@ public final class SessionOwnership {
     }
 
     private CompletionStage<Void> endWithWill(Claim held, List<SessionChange> last) {
-        return untilDone(last, some -> sessions.end(held, some))
+        CompletionStage<Void> delayed =
+                drainedWill == null ? CompletableFuture.completedStage(null) : drainedWill.stored;
+        return untilDone(last, some -> delayed.thenCompose(done -> sessions.end(held, some)))
                 .thenCompose(due -> due.map(owned -> node.wills().publishEnded(owned, loop))
                         .orElse(CompletableFuture.completedStage(null)));
     }

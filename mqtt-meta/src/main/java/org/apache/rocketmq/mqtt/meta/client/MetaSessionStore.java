@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
+import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -24,18 +29,20 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores claims and sessions in the metadata, with one command for each call. Safe for any thread. */
-final class MetaSessionStore implements SessionStore {
+/** Stores claims and sessions in the metadata. Safe for any thread. */
+final class MetaSessionStore implements SessionStore, SessionParking, DrainedWills, OperatorClaims {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
     private final MetaOperations meta;
+    private final ClaimSender claims;
     private final Nodes nodes;
     private final String node;
     private final NodeLease lease;
@@ -45,13 +52,19 @@ final class MetaSessionStore implements SessionStore {
 
     /** @param orphans receives wills that are due to this node after a claim that failed for its caller */
     MetaSessionStore(
-            MetaOperations meta, Nodes nodes, NodeLease lease, MetaRouteTable routes, Consumer<DueWill> orphans) {
+            MetaOperations meta,
+            Nodes nodes,
+            NodeLease lease,
+            MetaRouteTable routes,
+            Consumer<DueWill> orphans,
+            Scheduler scheduler) {
         this.lease = lease;
         this.meta = meta;
         this.nodes = nodes;
         this.node = nodes.self();
         this.routes = routes;
         this.orphans = orphans;
+        this.claims = new ClaimSender(meta, node, scheduler);
     }
 
     @Override
@@ -67,28 +80,45 @@ final class MetaSessionStore implements SessionStore {
 
     @Override
     public CompletionStage<Claimed> claim(ClaimRequest request) {
-        ClientId client = request.client();
-        return meta.send(new Command.ClaimSession(
-                        client,
-                        node,
-                        request.cleanStart(),
-                        request.will(),
-                        Map.copyOf(request.positions()),
-                        request.expirySeconds()))
-                .thenCompose(outcome -> {
-                    if (outcome.result() instanceof Result.Claimed claimed) {
-                        return meta.known(outcome)
-                                .whenComplete((here, fault) -> {
-                                    if (fault != null) {
-                                        giveUp(claimed.outcome());
-                                    }
-                                })
-                                .thenApply(here -> claimed.outcome());
-                    }
-                    // the node has lost its lease and will join again, so the client can retry
-                    return CompletableFuture.failedStage(
-                            new GatewayException(Category.RETRY, "claim of " + client + ": " + outcome.result()));
-                });
+        return claimed(request.client(), claims.claim(commandOf(request)));
+    }
+
+    @Override
+    public CompletionStage<Claimed> claimForOperator(ClaimRequest request) {
+        return canPark()
+                ? claimed(request.client(), meta.send(new Command.ClaimForOperator(commandOf(request))))
+                : claim(request);
+    }
+
+    private Command.ClaimSession commandOf(ClaimRequest request) {
+        return new Command.ClaimSession(
+                request.client(),
+                node,
+                request.cleanStart(),
+                request.will(),
+                Map.copyOf(request.positions()),
+                request.expirySeconds());
+    }
+
+    private CompletionStage<Claimed> claimed(ClientId client, CompletionStage<Outcome> sent) {
+        return sent.thenCompose(outcome -> {
+            if (outcome.result() instanceof Result.Claimed claimed) {
+                return meta.known(outcome)
+                        .whenComplete((here, fault) -> {
+                            if (fault != null) {
+                                giveUp(claimed.outcome());
+                            }
+                        })
+                        .thenApply(here -> claimed.outcome());
+            }
+            if (outcome.result() instanceof Result.Moving) {
+                return CompletableFuture.failedStage(
+                        new GatewayException(Category.RETRY, client + " is moving to another gateway; try again"));
+            }
+            // the node has lost its lease and will join again, so the client can retry
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.RETRY, "claim of " + client + ": " + outcome.result()));
+        });
     }
 
     /** Releases a claim that exists, but that the caller does not get. */
@@ -151,6 +181,35 @@ final class MetaSessionStore implements SessionStore {
     public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
         return meta.done(new Command.EndSession(node, claim, List.copyOf(last)))
                 .thenApply(outcome -> Optional.ofNullable(((Result.Ended) outcome.result()).due()));
+    }
+
+    @Override
+    public boolean canPark() {
+        return nodes.allSupport(Feature.PLANNED_RESTARTS);
+    }
+
+    @Override
+    public CompletionStage<Void> park(Claim claim, List<SessionChange> last, Payload seal, Duration patience) {
+        if (!canPark()) {
+            return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "parking: " + Feature.NOT_YET));
+        }
+        return meta.done(new Command.ParkSession(claim, List.copyOf(last), seal, patience.toMillis()))
+                .thenApply(outcome -> null);
+    }
+
+    @Override
+    public CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+        if (!canPark()) {
+            return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "parking: " + Feature.NOT_YET));
+        }
+        return claims.unpark(parked, seal);
+    }
+
+    @Override
+    public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
+        return canPark()
+                ? meta.done(new Command.DelayWill(claim, delay.toMillis())).thenApply(outcome -> null)
+                : CompletableFuture.completedStage(null);
     }
 
     @Override

@@ -79,9 +79,9 @@ public final class Metadata implements AutoCloseable {
         this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
         this.routes =
                 new MetaRouteTable(meta, replica, node, timing.routeGrace().toMillis(), scheduler);
-        this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report);
+        this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
         this.retained = new MetaRetainedStore(meta, node, lease);
-        this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis());
+        this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis(), scheduler);
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
     }
 

@@ -74,7 +74,13 @@ public sealed interface Answer {
             boolean isStored,
             long endedAt,
             @Nullable String node,
-            long expirySeconds) {}
+            long expirySeconds) {
+
+        /** A parked client has its last node, and the time at which it left that. */
+        public boolean isParked() {
+            return node != null && endedAt != 0;
+        }
+    }
 
     /** @param client null if the client is not connected and has no session */
     record FoundClient(@Nullable Client client, SessionState state) implements Answer {}

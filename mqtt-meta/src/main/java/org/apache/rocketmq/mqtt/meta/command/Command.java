@@ -7,6 +7,7 @@ import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Command {
 
     /**
-     * Returns {@link Result.Claimed}; refused without a lease. Also stores the start positions of new queues.
+     * Returns {@link Result.Claimed} or {@link Result.Moving}; refused without a lease.
+     * Also stores the start positions of new queues.
      *
      * @param clean whether a stored session is deleted first
      * @param expirySeconds as in {@link ClaimRequest}. Null if the gateway does not know MQTT 5.0: then a
@@ -58,6 +60,28 @@ public sealed interface Command {
 
     /** Ends the client's current claim, and makes its will due to the node. Returns {@link Result.Ended}. */
     record EndSession(String node, Claim claim, List<SessionChange> last) implements Command {}
+
+    /** A claim that does not wait for a moving connection any longer. */
+    record OvertakeSession(ClaimSession claim) implements Command {}
+
+    /** A claim that does not count as the return of a drained client. */
+    record ClaimForOperator(ClaimSession claim) implements Command {}
+
+    /** Refused unless the claim is live, or already parked with this seal. */
+    record ParkSession(Claim claim, List<SessionChange> last, Payload seal, long patienceMillis) implements Command {}
+
+    /**
+     * Returns {@link Result.Claimed}, or {@link Result.Compared} if the claim is not parked with this seal.
+     *
+     * @param attempt differs for all such commands of a run of the node
+     */
+    record UnparkSession(String node, Claim parked, Payload seal, long attempt) implements Command {}
+
+    /** Ends the claim that an {@link UnparkSession} may have made, whose result did not reach its caller. */
+    record AbandonUnpark(String node, ClientId client, long attempt) implements Command {}
+
+    /** Marks a live claim as drained. Has no effect on other claims. */
+    record DelayWill(Claim claim, long millis) implements Command {}
 
     /** The due will of a claim was stored as a message. */
     record WillPublished(Claim claim) implements Command {}

@@ -113,6 +113,9 @@ public final class MetaCodec {
             .add(3, Origin.Backend.class, implied(0L), implied(true)) // the command contains both
             .codec();
 
+    private static final Codec<Command.ClaimSession> CLAIM_SESSION =
+            record(Command.ClaimSession.class, CLIENT, TEXT, FLAG, WILL_5.optional(), POSITIONS, NUMBER);
+
     public static final Codec<Command> COMMAND = new Union<Command>("command")
             .add(1, Command.ClaimSession.class, CLIENT, TEXT, FLAG, WILL.optional(), absent(Map.of()), absent(null))
             .add(1, Command.ClaimSession.class, CLIENT, TEXT, FLAG, WILL.optional(), POSITIONS, absent(null))
@@ -151,6 +154,12 @@ public final class MetaCodec {
             .add(23, Command.CancelTimed.class, TEXT, TEXT)
             .add(24, Command.BeginTimed.class, TEXT, I64, TEXT, TEXT.list())
             .add(25, Command.FinishTimed.class, TEXT, TEXT)
+            .add(26, Command.OvertakeSession.class, CLAIM_SESSION)
+            .add(27, Command.ClaimForOperator.class, CLAIM_SESSION)
+            .add(28, Command.ParkSession.class, CLAIM, CHANGES_AHEAD, PAYLOAD, NUMBER)
+            .add(29, Command.UnparkSession.class, TEXT, CLAIM, PAYLOAD, NUMBER)
+            .add(30, Command.AbandonUnpark.class, TEXT, CLIENT, NUMBER)
+            .add(31, Command.DelayWill.class, CLAIM, NUMBER)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -310,6 +319,7 @@ public final class MetaCodec {
                 .add(8, Result.Retained.class, NUMBER)
                 .add(9, Result.NotTaken.class, SMALL.list())
                 .add(10, Result.StillEnding.class)
+                .add(11, Result.Moving.class)
                 .codec();
     }
 

@@ -33,6 +33,12 @@ public sealed interface Result {
     /** Clients or wills of dead nodes are left for later entries. A node whose earlier run is among them has not joined. */
     record StillEnding() implements Result {}
 
+    /** Nothing changed, because the session is parked, or was unparked a moment ago. */
+    record Moving() implements Result {
+        /** An unparked session has this time for the packets that came with its ticket, such as a DISCONNECT. */
+        public static final long ARRIVAL_MILLIS = 150;
+    }
+
     /** All changes were made, except {@link SessionChange.Taken} for these packet ids. */
     record NotTaken(List<Integer> packetIds) implements Result {}
 

@@ -3,14 +3,15 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest claim of a client.
  *
  * @param clean whether the client has no stored session
- * @param endedAt time at which the claim ended; 0 for a live claim
- * @param node owner of the client; null if the claim was released or has ended
+ * @param endedAt time at which the claim ended or was parked; 0 for a live claim
+ * @param node owner of the client; null if the claim was released, is parked or has ended
  * @param will will of a live claim, or will of an ended one that waits for its delay; null if there is none
  * @param expirySeconds how long the session is kept after the claim has ended, see {@link ClaimRequest}
  */
@@ -20,12 +21,47 @@ record ClaimRow(
         long endedAt,
         @Nullable String node,
         @Nullable Will will,
-        long expirySeconds) {
+        long expirySeconds,
+        @Nullable Transit transit) {
 
     private static final long NEVER = Long.MAX_VALUE;
 
     boolean isLive() {
         return node != null;
+    }
+
+    boolean isParked() {
+        return transit instanceof Transit.Parked;
+    }
+
+    /** Whether a new claim should wait for the connection. */
+    boolean isMoving(long nowMillis) {
+        return isParked()
+                || (transit instanceof Transit.Arrived arrived
+                        && nowMillis < arrived.atMillis() + Result.Moving.ARRIVAL_MILLIS);
+    }
+
+    boolean isConnected() {
+        return isLive() || isParked();
+    }
+
+    /** Whether {@link Table#SESSIONS} has a row of the client. */
+    boolean hasState() {
+        return !clean || isParked();
+    }
+
+    /** Whether the row only keeps the will of a drained client. */
+    boolean isOnlyWill() {
+        return clean && !isConnected();
+    }
+
+    /** Whether the will must wait, since the client was drained and may still return in time. */
+    boolean awaitsReturn(long nowMillis) {
+        return will != null && transit instanceof Transit.Drained && (isLive() || nowMillis < awaitedUntil());
+    }
+
+    private long awaitedUntil() {
+        return endedAt + (transit instanceof Transit.Drained drained ? drained.willDelayMillis() : 0);
     }
 
     /** Whether the will must wait, since the session goes on and its client may connect again. */
@@ -35,12 +71,12 @@ record ClaimRow(
 
     /** Whether the stored session of an ended claim has expired. */
     boolean hasExpired(long nowMillis) {
-        return !isLive() && sessionEndsAt() <= nowMillis;
+        return !isConnected() && sessionEndsAt() <= nowMillis;
     }
 
     /** Whether the delay of an ended claim's will is over. */
     boolean isWillDue(long nowMillis) {
-        return !isLive() && willDueAt() <= nowMillis;
+        return !isConnected() && willDueAt() <= nowMillis;
     }
 
     /** When the stored session of an ended claim expires; {@link Long#MAX_VALUE} if the leader decides about it. */
@@ -50,15 +86,32 @@ record ClaimRow(
 
     /** When the will of an ended claim is due: after its delay or with the session; {@link Long#MAX_VALUE}: never. */
     private long willDueAt() {
-        return will == null ? NEVER : Math.min(endedAt + will.delaySeconds() * 1_000, sessionEndsAt());
+        if (will == null) {
+            return NEVER;
+        }
+        long asked = clean ? endedAt : Math.min(endedAt + will.delaySeconds() * 1_000, sessionEndsAt());
+        return Math.max(asked, awaitedUntil());
     }
 
-    /** The next time at which something happens to an ended claim; {@link Long#MAX_VALUE}: never. */
+    /** The next time at which something happens to an ended or parked claim; {@link Long#MAX_VALUE}: never. */
     long nextAt() {
-        return Math.min(sessionEndsAt(), willDueAt());
+        return transit instanceof Transit.Parked parked ? parked.untilMillis() : Math.min(sessionEndsAt(), willDueAt());
     }
 
     ClaimRow withoutWill() {
-        return new ClaimRow(epoch, clean, endedAt, node, null, expirySeconds);
+        return new ClaimRow(epoch, clean, endedAt, node, null, expirySeconds, transit);
+    }
+
+    ClaimRow with(Transit next) {
+        return new ClaimRow(epoch, clean, endedAt, node, will, expirySeconds, next);
+    }
+
+    ClaimRow ended(long nowMillis, long keptSeconds) {
+        return new ClaimRow(
+                epoch, clean, nowMillis, null, will, keptSeconds, transit instanceof Transit.Drained ? transit : null);
+    }
+
+    ClaimRow withoutSession() {
+        return new ClaimRow(epoch, true, endedAt, node, will, ClaimRequest.LONGEST, transit);
     }
 }

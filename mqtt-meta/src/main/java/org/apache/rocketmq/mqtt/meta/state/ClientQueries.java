@@ -27,12 +27,13 @@ record ClientQueries(TableStore store) {
         ClientId client = query.client();
         byte[] key = Keys.of(client.value());
         ClaimRow row = store.get(Table.CLAIMS, key);
-        SessionState state = row == null || row.clean() ? null : store.get(Table.SESSIONS, key);
+        SessionState state = row == null || !row.hasState() ? null : store.get(Table.SESSIONS, key);
         if (state != null && !query.hasSentAhead()) {
             state = state.withoutSentAhead();
         }
         return new Answer.FoundClient(
-                row == null ? null : client(client.value(), row), state == null ? SessionState.EMPTY : state);
+                row == null || row.isOnlyWill() ? null : client(client.value(), row),
+                state == null ? SessionState.EMPTY : state);
     }
 
     Answer list(Query.ListClients query) {
@@ -42,14 +43,17 @@ record ClientQueries(TableStore store) {
         return query.node() == null && !query.includesAbsent() ? connected(query) : range(query);
     }
 
-    /** Merges the clients of all nodes, which are quickly found: there may be a million stored sessions between two. */
+    /** Merges the clients of all nodes and the parked ones: there may be a million stored sessions between two. */
     private Answer connected(Query.ListClients query) {
-        NavigableMap<byte[], Answer.Client> found = new TreeMap<>(Arrays::compareUnsigned);
-        byte[] completeTo = null;
+        List<Answer.ClientPage> pages = new ArrayList<>();
+        pages.add(range(query, Table.REMOVED, Keys.OF_PARKED));
         for (byte[] node : store.rows(Table.NODES, Table.NONE, Table.NONE, Integer.MAX_VALUE)
                 .keySet()) {
-            Answer.ClientPage page = range(
-                    new Query.ListClients(query.prefix(), query.after(), query.most(), true, false, Keys.text(node)));
+            pages.add(range(query, Table.ROUTES, Keys.clientsOf(Keys.text(node))));
+        }
+        NavigableMap<byte[], Answer.Client> found = new TreeMap<>(Arrays::compareUnsigned);
+        byte[] completeTo = null;
+        for (Answer.ClientPage page : pages) {
             page.clients().forEach(client -> found.put(Keys.of(client.id().value()), client));
             byte[] next = page.next() == null ? null : Keys.of(page.next());
             if (next != null && (completeTo == null || Arrays.compareUnsigned(next, completeTo) < 0)) {
@@ -68,12 +72,16 @@ record ClientQueries(TableStore store) {
     /** The clients of one node are in its routes, all others in the claims. Both have the order of the ids. */
     private Answer.ClientPage range(Query.ListClients query) {
         String node = query.node();
-        boolean isOfNode = node != null;
-        byte[] owner = node == null ? Table.NONE : Keys.clientsOf(node);
+        return node == null ? range(query, Table.CLAIMS, Table.NONE) : range(query, Table.ROUTES, Keys.clientsOf(node));
+    }
+
+    /** @param owner what the keys have before the client id */
+    private Answer.ClientPage range(Query.ListClients query, Table<?> table, byte[] owner) {
+        boolean isIndex = owner.length > 0;
         byte[] prefix = Keys.join(owner, Keys.of(query.prefix()));
         List<Answer.Client> found = new ArrayList<>();
         String last = null;
-        try (RangeScan scan = store.scan(isOfNode ? Table.ROUTES : Table.CLAIMS, Keys.end(prefix))) {
+        try (RangeScan scan = store.scan(table, Keys.end(prefix))) {
             RocksIterator rows = scan.rows;
             rows.seek(query.after() == null ? prefix : Keys.join(owner, Keys.after(Keys.of(query.after()))));
             for (int read = 0; rows.isValid() && Keys.startsWith(rows.key(), prefix); read++) {
@@ -81,7 +89,7 @@ record ClientQueries(TableStore store) {
                     return new Answer.ClientPage(found, last);
                 }
                 byte[] key = Arrays.copyOfRange(rows.key(), owner.length, rows.key().length);
-                ClaimRow row = isOfNode
+                ClaimRow row = isIndex
                         ? store.get(Table.CLAIMS, key)
                         : Table.CLAIMS.rows().decode(rows.value());
                 last = Keys.text(key);
@@ -96,7 +104,8 @@ record ClientQueries(TableStore store) {
     }
 
     private static boolean isWanted(Query.ListClients query, @Nullable String id, ClaimRow row) {
-        return (row.isLive() ? query.includesConnected() : query.includesAbsent())
+        return !row.isOnlyWill()
+                && (row.isConnected() ? query.includesConnected() : query.includesAbsent())
                 && (query.node() == null || query.node().equals(row.node()))
                 && (!isGroup(id) || isGroup(query.prefix()));
     }
@@ -107,7 +116,7 @@ record ClientQueries(TableStore store) {
     }
 
     private static Answer.Client client(String id, ClaimRow row) {
-        return new Answer.Client(
-                new ClientId(id), row.epoch(), !row.clean(), row.endedAt(), row.node(), row.expirySeconds());
+        String node = row.transit() instanceof Transit.Parked parked ? parked.lastNode() : row.node();
+        return new Answer.Client(new ClientId(id), row.epoch(), !row.clean(), row.endedAt(), node, row.expirySeconds());
     }
 }

@@ -20,7 +20,7 @@ final class EarliestTimes {
     void added(Table<?> table, byte[] key) {
         if (table.equals(Table.IDLE)) {
             lower(slot(Keys.BY_END), Keys.number(key, 0));
-        } else if (table.equals(Table.REMOVED) && key[0] != Keys.BY_TOPIC[0] && key[0] != Keys.OF_TIMETABLE[0]) {
+        } else if (table.equals(Table.REMOVED) && key[0] >= Keys.BY_TIME[0] && key[0] <= Keys.BY_FORGETTING[0]) {
             lower(key[0], Keys.number(key, 1));
         }
     }

@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.meta.command.Reply;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
+import org.apache.rocketmq.mqtt.meta.state.SessionRows.Claimer;
 
 /**
  * Applies the commands of one log entry to a transaction. The result must be the same on all members, so it must not
@@ -26,6 +27,7 @@ final class EntryApplier {
     private final RouteRows routes;
     private final DueWillRows wills;
     private final SessionRows sessions;
+    private final TransitRows transits;
     private final SenderRows senders;
     private final NodeRows nodes;
     private final RetainedRows retained;
@@ -34,7 +36,10 @@ final class EntryApplier {
         this.transaction = transaction;
         routes = new RouteRows(transaction, changes);
         wills = new DueWillRows(transaction);
-        sessions = new SessionRows(transaction, routes, wills);
+        ClaimRows claims = new ClaimRows(transaction);
+        SessionStateRows states = new SessionStateRows(transaction, routes);
+        sessions = new SessionRows(transaction, routes, wills, claims, states);
+        transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
         retained = new RetainedRows(transaction, sessions, wills);
@@ -56,8 +61,7 @@ final class EntryApplier {
 
     private Result apply(Command command, String sender) {
         if (command instanceof Command.ClaimSession claim) {
-            Result refusal = nodes.refusal(claim.node(), sender);
-            return refusal == null ? sessions.claim(claim, nodes.supports(claim.node(), Feature.SENT_AHEAD)) : refusal;
+            return claim(claim, Claimer.CLIENT, sender);
         } else if (command instanceof Command.WriteSession write) {
             return sessions.write(write.claim(), write.changes(), List.of());
         } else if (command instanceof Command.Subscribe subscribe) {
@@ -102,6 +106,32 @@ final class EntryApplier {
             return nodes.expire(expire.deadlineMillis());
         } else if (command instanceof Command.ExpireSessions expire) {
             return new Result.Expired(nodes.expireSessions(expire.disconnectedBeforeMillis(), expire.most()));
+        }
+        return applyToTransit(command, sender);
+    }
+
+    private Result claim(Command.ClaimSession claim, Claimer claimer, String sender) {
+        Result refusal = nodes.refusal(claim.node(), sender);
+        return refusal == null
+                ? sessions.claim(claim, claimer, nodes.supports(claim.node(), Feature.SENT_AHEAD))
+                : refusal;
+    }
+
+    private Result applyToTransit(Command command, String sender) {
+        if (command instanceof Command.OvertakeSession overtake) {
+            return claim(overtake.claim(), Claimer.CLIENT_THAT_HAS_WAITED, sender);
+        } else if (command instanceof Command.ClaimForOperator edit) {
+            return claim(edit.claim(), Claimer.OPERATOR, sender);
+        } else if (command instanceof Command.ParkSession park) {
+            return transits.park(park);
+        } else if (command instanceof Command.UnparkSession unpark) {
+            Result refusal = nodes.refusal(unpark.node(), sender);
+            return refusal == null ? transits.unpark(unpark) : refusal;
+        } else if (command instanceof Command.AbandonUnpark abandon) {
+            Result refusal = nodes.refusal(abandon.node(), sender);
+            return refusal == null ? transits.abandon(abandon) : refusal;
+        } else if (command instanceof Command.DelayWill delay) {
+            return transits.delayWill(delay);
         }
         return applyToTimetable(command);
     }

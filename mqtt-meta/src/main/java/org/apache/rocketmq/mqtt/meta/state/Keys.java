@@ -18,6 +18,7 @@ final class Keys {
     static final byte[] BY_CLAIM_TIME = {3};
     static final byte[] BY_FORGETTING = {4};
     static final byte[] OF_TIMETABLE = {5};
+    static final byte[] OF_PARKED = {6};
 
     /** The keys in {@link Table#IDLE} begin with their time. */
     static final byte[] BY_END = {};

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
@@ -22,6 +23,10 @@ record RouteRows(StateTransaction transaction, RecentChanges changes) {
             transaction.delete(Table.ROUTES, key);
         }
         changed(route);
+    }
+
+    void setClient(ClientId client, String owner, boolean isPresent) {
+        set(new RouteRow(Kind.PEER, client.value(), owner, isPresent));
     }
 
     /** Counts one more stored session that is subscribed to the filter. */

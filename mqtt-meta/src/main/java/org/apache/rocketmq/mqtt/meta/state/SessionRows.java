@@ -25,14 +25,24 @@ import org.apache.rocketmq.mqtt.meta.command.RouteRow.Kind;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the claims and stored sessions in a transaction, together with their routes. */
-record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows wills) {
+record SessionRows(
+        StateTransaction transaction, RouteRows routes, DueWillRows wills, ClaimRows claims, SessionStateRows states) {
+
+    enum Claimer {
+        CLIENT,
+        CLIENT_THAT_HAS_WAITED,
+        OPERATOR
+    }
 
     /** @param knowsSentAhead whether the node can read what was sent ahead, and keeps it up to date */
-    Result claim(ClaimSession command, boolean knowsSentAhead) {
+    Result claim(ClaimSession command, Claimer claimer, boolean knowsSentAhead) {
         ClientId client = command.client();
         String node = command.node();
+        ClaimRow before = claims.latest(client);
+        if (before != null && before.isMoving(transaction.nowMillis) && claimer != Claimer.CLIENT_THAT_HAS_WAITED) {
+            return new Result.Moving();
+        }
         Claim claim = new Claim(client, ++transaction.head.epoch);
-        ClaimRow before = latest(client);
         long expirySeconds = expiryOf(command);
         boolean isResumed = before != null
                 && !before.clean()
@@ -40,28 +50,28 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
                 && before.expirySeconds() != 0 // otherwise the session ends with the connection that is taken over
                 && !before.hasExpired(transaction.nowMillis);
         boolean stores = expirySeconds != 0 || isResumed;
-        route(client, node, true);
-        DueWill overtaken = before == null ? null : overtake(client, before, node, isResumed);
+        routes.setClient(client, node, true);
+        DueWill overtaken =
+                before == null ? null : overtake(client, before, node, isResumed, claimer != Claimer.OPERATOR);
         SessionState state = SessionState.EMPTY;
         if (isResumed) {
-            SessionState stored = state(client);
+            SessionState stored = states.get(client);
             state = (knowsSentAhead ? stored : stored.withoutSentAhead()).withMissing(command.positions());
             if (!state.equals(stored)) {
-                put(client, state);
+                states.put(client, state);
             }
         } else {
-            if (before != null && !before.clean()) {
-                deleteSession(client); // [MQTT-3.1.2-6]
+            if (before != null) {
+                deleteSession(client, before); // [MQTT-3.1.2-6]
             }
             if (stores) {
                 transaction.head.sessions++;
                 state = state.withMissing(command.positions());
-                put(client, state);
-                route(client, RouteRow.STORED, true);
+                states.create(client, state);
             }
         }
         transaction.head.claims++;
-        put(
+        claims.put(
                 client,
                 new ClaimRow(
                         claim.epoch(),
@@ -69,8 +79,9 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
                         0,
                         node,
                         command.will(),
-                        stores ? expirySeconds : ClaimRequest.LONGEST));
-        ClaimRow held = before != null && isHeld(before) ? before : null;
+                        stores ? expirySeconds : ClaimRequest.LONGEST,
+                        null));
+        ClaimRow held = before != null && claims.isHeld(before) ? before : null;
         String previous = held == null || node.equals(held.node()) ? null : held.node();
         long fenced = held == null ? 0 : held.epoch();
         Claimed claimed =
@@ -86,15 +97,19 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
     }
 
     /** Ends the previous claim of a client because of a new one, and returns its will if it is due now. */
-    private @Nullable DueWill overtake(ClientId client, ClaimRow before, String claimer, boolean isResumed) {
+    private @Nullable DueWill overtake(
+            ClientId client, ClaimRow before, String claimer, boolean isResumed, boolean hasReturned) {
         String node = before.node();
         if (node == null) {
-            deleteTimes(client, before);
-        } else {
+            claims.deleteKeys(client, before);
+        } else if (!claimer.equals(node)) {
+            routes.setClient(client, node, false);
+        }
+        if (before.isConnected()) {
             transaction.head.claims--;
-            if (!claimer.equals(node)) {
-                route(client, node, false);
-            }
+        }
+        if (before.awaitsReturn(transaction.nowMillis)) {
+            return hasReturned ? null : makeDue(client, before, claimer, false);
         }
         boolean isWaiting = before.delaysWill() && !before.isWillDue(transaction.nowMillis);
         if (before.will() == null || (isWaiting && isResumed)) { // [MQTT5-3.1.3-9]
@@ -112,7 +127,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
 
     /** @param filters get a route to the node of the claim */
     Result write(Claim claim, List<SessionChange> changes, List<TopicFilter> filters) {
-        ClaimRow row = live(claim);
+        ClaimRow row = claims.live(claim);
         if (row == null) {
             return new Result.Refused(claim + " is fenced (expected: the client's latest claim, not released)");
         }
@@ -122,7 +137,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         String node = Objects.requireNonNull(row.node());
         filters.forEach(filter -> routes.set(new RouteRow(Kind.FILTER, filter.value(), node, true)));
         List<Integer> notTaken = new ArrayList<>(0);
-        change(claim.client(), takeFromGroups(claim.client(), changes, notTaken));
+        states.change(claim.client(), takeFromGroups(claim.client(), changes, notTaken));
         return notTaken.isEmpty() ? Result.DONE : new Result.NotTaken(notTaken);
     }
 
@@ -134,7 +149,7 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         if (changes.stream().noneMatch(SessionChange.Taken.class::isInstance)) {
             return changes;
         }
-        List<Delivery> inflight = state(client).inflight();
+        List<Delivery> inflight = states.get(client).inflight();
         List<SessionChange> possible = new ArrayList<>(changes.size());
         for (SessionChange change : changes) {
             if (!(change instanceof SessionChange.Taken taken)
@@ -150,22 +165,22 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
 
     private boolean takeFromGroup(SessionChange.Taken taken) {
         ClientId group = taken.group();
-        boolean isThere = live(new Claim(group, taken.epoch())) != null
-                && state(group).inflight().stream()
+        boolean isThere = claims.live(new Claim(group, taken.epoch())) != null
+                && states.get(group).inflight().stream()
                         .anyMatch(each -> each.packetId() == taken.groupPacketId()
                                 && each.source().equals(taken.delivery().source()));
         if (isThere) {
-            change(group, List.of(new SessionChange.Completed(taken.groupPacketId())));
+            states.change(group, List.of(new SessionChange.Completed(taken.groupPacketId())));
         }
         return isThere;
     }
 
     Result release(Claim claim, List<SessionChange> last) {
-        ClaimRow row = live(claim);
+        ClaimRow row = claims.live(claim);
         if (row != null) {
             end(claim.client(), row.withoutWill(), last);
         } else if (takesLateChanges(claim)) {
-            change(claim.client(), last);
+            states.change(claim.client(), last);
         }
         return Result.DONE;
     }
@@ -175,14 +190,18 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
      * ignore that, and all are upgraded before a feature is in use.
      */
     private boolean takesLateChanges(Claim ended) {
-        ClaimRow row = latest(ended.client());
-        return row != null && row.epoch() == ended.epoch() && !row.clean() && transaction.head.uses(Feature.SENT_AHEAD);
+        ClaimRow row = claims.latest(ended.client());
+        return row != null
+                && row.epoch() == ended.epoch()
+                && !row.clean()
+                && !row.isParked()
+                && transaction.head.uses(Feature.SENT_AHEAD);
     }
 
     /** Ends a claim and makes its will due to the node at the same time, so that the will is never without an owner. */
     Result end(EndSession command) {
         Claim claim = command.claim();
-        ClaimRow row = live(claim);
+        ClaimRow row = claims.live(claim);
         if (row == null) {
             return new Result.Ended(wills.findReceived(claim.epoch(), command.node()));
         }
@@ -190,10 +209,10 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
     }
 
     /** @return the will; null if there is none, or if it waits for its delay */
-    private @Nullable DueWill endWithWill(
-            ClientId client, ClaimRow row, List<SessionChange> last, String node, boolean mustTell) {
+    @Nullable
+    DueWill endWithWill(ClientId client, ClaimRow row, List<SessionChange> last, String node, boolean mustTell) {
         ClaimRow ending = expiring(row, last);
-        if (ending.will() == null || ending.delaysWill()) {
+        if (ending.will() == null || ending.delaysWill() || ending.awaitsReturn(transaction.nowMillis)) {
             end(client, ending, last);
             return null;
         }
@@ -210,7 +229,8 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
                 expirySeconds = chosen.seconds();
             }
         }
-        return new ClaimRow(row.epoch(), row.clean(), row.endedAt(), row.node(), row.will(), expirySeconds);
+        return new ClaimRow(
+                row.epoch(), row.clean(), row.endedAt(), row.node(), row.will(), expirySeconds, row.transit());
     }
 
     /** Ends all claims of a node like after a connection failure. */
@@ -226,14 +246,14 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
             return;
         }
         ClientId client = new ClientId(route.key());
-        ClaimRow row = latest(client);
+        ClaimRow row = claims.latest(client);
         if (row == null || !node.equals(row.node())) {
             throw new IllegalStateException("client " + client + " is routed to " + node + " and owned by " + row);
         }
         DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
     }
 
-    /** Does what is due for ended claims: publishes delayed wills, and deletes expired sessions. */
+    /** Does what is due for claims without a node: ends parked ones, publishes delayed wills, deletes expired sessions. */
     void onTime(int most, LongFunction<String> newNode) {
         for (byte[] key : transaction.takeTimed(Keys.BY_CLAIM_TIME, transaction.nowMillis, most)) {
             onTime(new ClientId(Keys.textAfterTime(key, Keys.BY_CLAIM_TIME)), newNode);
@@ -241,37 +261,24 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
     }
 
     private void onTime(ClientId client, LongFunction<String> newNode) {
-        ClaimRow row = latest(client);
+        ClaimRow row = claims.latest(client);
         if (row == null || row.isLive()) {
             throw new IllegalStateException("something is due for the ended claim of " + client + ", which is " + row);
         }
-        deleteTimes(client, row);
+        claims.deleteKeys(client, row);
+        if (row.isParked()) {
+            DueWill unused = endWithWill(client, row, List.of(), newNode.apply(row.epoch()), true);
+            return;
+        }
         if (row.will() != null && row.isWillDue(transaction.nowMillis)) {
             DueWill unused = makeDue(client, row, newNode.apply(row.epoch()), true);
             row = row.withoutWill();
         }
-        if (row.hasExpired(transaction.nowMillis)) {
-            deleteStored(client);
+        if (row.clean() || row.hasExpired(transaction.nowMillis)) {
+            deleteSession(client, row);
+            keepOnlyWill(client, row);
         } else {
-            put(client, row);
-            putTimes(client, row);
-        }
-    }
-
-    /** Sorts an ended claim by the time of its end, and by the next time at which something happens to it. */
-    private void putTimes(ClientId client, ClaimRow row) {
-        if (!QueueIds.isSession(client)) { // the limit for sessions does not apply to a queue
-            transaction.put(Table.IDLE, Keys.idle(row.endedAt(), client.value()), Table.NONE);
-        }
-        if (row.nextAt() != Long.MAX_VALUE) {
-            transaction.put(Table.REMOVED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()), Table.NONE);
-        }
-    }
-
-    private void deleteTimes(ClientId client, ClaimRow row) {
-        transaction.delete(Table.IDLE, Keys.idle(row.endedAt(), client.value()));
-        if (row.nextAt() != Long.MAX_VALUE) {
-            transaction.delete(Table.REMOVED, Keys.timed(Keys.BY_CLAIM_TIME, row.nextAt(), client.value()));
+            claims.put(client, row);
         }
     }
 
@@ -280,111 +287,66 @@ record SessionRows(StateTransaction transaction, RouteRows routes, DueWillRows w
         int expired = 0;
         for (byte[] key : transaction.takeTimed(Keys.BY_END, Math.max(0, disconnectedBefore) - 1, Math.max(0, most))) {
             ClientId client = new ClientId(Keys.idleClient(key));
-            ClaimRow row = latest(client);
+            ClaimRow row = claims.latest(client);
             if (row == null) {
                 throw new IllegalStateException("claim of the disconnected client " + client + " is not there");
             }
-            deleteTimes(client, row);
-            if (row.will() != null) { // its delay is longer than sessions are kept
+            claims.deleteKeys(client, row);
+            // the delay of a will can be longer than sessions are kept
+            if (row.will() != null && !row.awaitsReturn(transaction.nowMillis)) {
                 DueWill unused = makeDue(client, row, newNode.apply(row.epoch()), true);
             }
-            deleteStored(client);
+            deleteSession(client, row);
+            keepOnlyWill(client, row);
             expired++;
         }
         return expired;
     }
 
-    private @Nullable ClaimRow latest(ClientId client) {
-        return transaction.get(Table.CLAIMS, Keys.of(client.value()));
-    }
-
-    private @Nullable ClaimRow live(Claim claim) {
-        ClaimRow row = latest(claim.client());
-        return row != null && row.epoch() == claim.epoch() && isHeld(row) ? row : null;
-    }
-
-    /** The claims of a dead node are fenced at once, although {@link NodeRemains} may end them later. */
-    private boolean isHeld(ClaimRow row) {
-        return row.isLive() && !transaction.head.ending.containsKey(row.node());
-    }
-
     boolean isLive(Claim claim) {
-        return live(claim) != null;
+        return claims.live(claim) != null;
     }
 
-    /** Ends a live claim. A will in the row waits for its delay. */
+    /** Ends a live or parked claim. A will in the row waits for its delay. */
     private void end(ClientId client, ClaimRow row, List<SessionChange> last) {
-        if (row.node() == null) {
+        if (!row.isConnected()) {
             throw new IllegalStateException("claim of " + client + " ends twice: " + row);
         }
         transaction.head.claims--;
-        if (row.clean()) {
-            transaction.delete(Table.CLAIMS, Keys.of(client.value()));
-        } else {
-            change(client, last);
-            long expirySeconds = QueueIds.isSession(client)
-                    ? QueueDefinition.keptSeconds(state(client))
+        long expirySeconds = 0;
+        if (!row.clean()) {
+            states.change(client, last);
+            expirySeconds = QueueIds.isSession(client)
+                    ? QueueDefinition.keptSeconds(states.get(client))
                     : expiring(row, last).expirySeconds();
-            if (expirySeconds == 0) {
-                deleteStored(client);
-            } else {
-                ClaimRow ended =
-                        new ClaimRow(row.epoch(), false, transaction.nowMillis, null, row.will(), expirySeconds);
-                put(client, ended);
-                putTimes(client, ended);
-            }
         }
-        route(client, row.node(), false);
-    }
-
-    private void change(ClientId client, List<SessionChange> changes) {
-        if (changes.isEmpty()) {
-            return;
+        ClaimRow ended = row.ended(transaction.nowMillis, expirySeconds);
+        if (expirySeconds == 0) {
+            deleteSession(client, row);
+            keepOnlyWill(client, ended);
+        } else {
+            claims.put(client, ended);
         }
-        SessionState before = state(client);
-        SessionState after = before.after(changes);
-        put(client, after);
-        // sorted, because revisions must not depend on the order of a hash map
-        after.subscriptions().keySet().stream()
-                .filter(filter -> !before.subscriptions().containsKey(filter))
-                .sorted()
-                .forEach(routes::addStored);
-        before.subscriptions().keySet().stream()
-                .filter(filter -> !after.subscriptions().containsKey(filter))
-                .sorted()
-                .forEach(routes::removeStored);
-    }
-
-    /** Deletes the ended claim of a client and its session. */
-    private void deleteStored(ClientId client) {
-        transaction.delete(Table.CLAIMS, Keys.of(client.value()));
-        deleteSession(client);
-    }
-
-    private void deleteSession(ClientId client) {
-        state(client).subscriptions().keySet().stream().sorted().forEach(routes::removeStored);
-        route(client, RouteRow.STORED, false);
-        transaction.delete(Table.SESSIONS, Keys.of(client.value()));
-        transaction.head.sessions--;
-    }
-
-    private SessionState state(ClientId client) {
-        SessionState state = transaction.get(Table.SESSIONS, Keys.of(client.value()));
-        if (state == null) {
-            throw new IllegalStateException("stored session of " + client + " is not there");
+        if (row.node() != null) {
+            routes.setClient(client, row.node(), false);
         }
-        return state;
     }
 
-    private void route(ClientId client, String owner, boolean isPresent) {
-        routes.set(new RouteRow(Kind.PEER, client.value(), owner, isPresent));
+    /** Deletes an ended claim without a session, unless its will still waits. */
+    private void keepOnlyWill(ClientId client, ClaimRow row) {
+        if (row.awaitsReturn(transaction.nowMillis)) {
+            claims.put(client, row.withoutSession());
+        } else {
+            claims.delete(client);
+        }
     }
 
-    private void put(ClientId client, SessionState state) {
-        transaction.put(Table.SESSIONS, Keys.of(client.value()), state);
-    }
-
-    private void put(ClientId client, ClaimRow row) {
-        transaction.put(Table.CLAIMS, Keys.of(client.value()), row);
+    private void deleteSession(ClientId client, ClaimRow row) {
+        if (row.hasState()) {
+            states.delete(client);
+        }
+        if (!row.clean()) {
+            transaction.head.sessions--;
+        }
     }
 }

@@ -30,7 +30,7 @@ record Table<R>(String name, Codec<R> rows) {
     /** A single row: {@link StateHeader}. */
     static final Table<byte[]> HEAD = new Table<>("default", Codec.BYTES);
 
-    /** Client to its latest claim, for each client that is connected or has a stored session. */
+    /** Client to its latest claim, for each client that is connected, or has a stored session or a waiting will. */
     static final Table<ClaimRow> CLAIMS = of(
             "claims",
             record(
@@ -40,10 +40,20 @@ record Table<R>(String name, Codec<R> rows) {
                     I64,
                     TEXT.optional(),
                     MetaCodec.WILL.optional(),
-                    absent(ClaimRequest.LONGEST)),
-            record(ClaimRow.class, I64, FLAG, I64, TEXT.optional(), MetaCodec.WILL_5.optional(), NUMBER));
+                    absent(ClaimRequest.LONGEST),
+                    absent(null)),
+            record(ClaimRow.class, I64, FLAG, I64, TEXT.optional(), MetaCodec.WILL_5.optional(), NUMBER, absent(null)),
+            record(
+                    ClaimRow.class,
+                    I64,
+                    FLAG,
+                    I64,
+                    TEXT.optional(),
+                    MetaCodec.WILL_5.optional(),
+                    NUMBER,
+                    Transit.CODEC));
 
-    /** Client to session state, for persistent sessions only. */
+    /** Client to session state, for persistent and parked sessions. */
     static final Table<SessionState> SESSIONS = new Table<>("sessions", MetaCodec.STATE);
 
     /** Time of disconnection and client, for stored sessions without a connection. */
@@ -60,7 +70,8 @@ record Table<R>(String name, Codec<R> rows) {
     /**
      * Topic, and also removal time and topic, for recently removed retained messages. The first byte of the key tells
      * which. Other first bytes stand for the times at which retained messages are deleted, and at which something
-     * happens to ended claims, and for {@linkplain TimetableKeys timetables}: earlier builds cannot open a folder with another table.
+     * happens to ended claims, for parked clients and for {@linkplain TimetableKeys timetables}:
+     * earlier builds cannot open a folder with another table.
      */
     static final Table<byte[]> REMOVED = new Table<>("removed", Codec.BYTES);
 

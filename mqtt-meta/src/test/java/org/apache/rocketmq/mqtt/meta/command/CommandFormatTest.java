@@ -161,6 +161,20 @@ final class CommandFormatTest {
         assertBytes(new Command.JoinNode("n", 1, "", "x"), "0d02" + "016e" + "0000000000000001" + "00" + "0178");
     }
 
+    @Test
+    void readsAndWritesTheCommandsOfPlannedRestarts() {
+        Claim claim = new Claim(new ClientId("c"), 9);
+        String ofClaim = "01630000000000000009";
+        assertBytes(
+                new Command.ParkSession(claim, List.of(), Payload.ofUtf8("s"), 300),
+                "1c01" + ofClaim + "00" + "0173" + "ac02");
+        assertBytes(
+                new Command.UnparkSession("n", claim, Payload.ofUtf8("s"), 7),
+                "1d01" + "016e" + ofClaim + "0173" + "07");
+        assertBytes(new Command.AbandonUnpark("n", claim.client(), 7), "1e01" + "016e" + "0163" + "07");
+        assertBytes(new Command.DelayWill(claim, 300), "1f01" + ofClaim + "ac02");
+    }
+
     private static void assertBytes(Command command, String hex) {
         assertThat(bytesOf(command)).isEqualTo(hex);
         Entry read = MetaCodec.ENTRY.decode(HexFormat.of().parseHex(ENTRY_OF_ONE + hex));

@@ -60,6 +60,10 @@ final class MetaCodecTest {
                 write.changes().forEach(change -> changes.add(change.getClass()));
             }
         }
+        for (Command command : samples.transits()) {
+            commands.add(command);
+            kinds.add(command.getClass());
+        }
         assertThat(kinds).hasSize(Command.class.getPermittedSubclasses().length);
         assertThat(changes).hasSize(SessionChange.class.getPermittedSubclasses().length);
         Entry entry = new Entry(1_700_000_000_000L, "sender", Long.MAX_VALUE, commands);
@@ -268,7 +272,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..25)");
+                .hasMessage("command tag: 99 (expected: 1..31)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -279,8 +283,8 @@ final class MetaCodecTest {
                 .hasMessage("query tag: 77 (expected: 1..10)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..9)");
-        assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 11}))
-                .hasMessage("result tag: 11 (expected: 1..10)");
+        assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
+                .hasMessage("result tag: 99 (expected: 1..11)");
     }
 
     @Test

@@ -92,6 +92,18 @@ public final class Samples {
         };
     }
 
+    /** One of each command of a planned restart. */
+    public List<Command> transits() {
+        Payload seal = Payload.ofUtf8("seal");
+        return List.of(
+                new Command.OvertakeSession(claim(will(), expirySeconds())),
+                new Command.ClaimForOperator(claim(null, expirySeconds())),
+                new Command.ParkSession(claim(), changes(), seal, 60_000),
+                new Command.UnparkSession(node(), claim(), seal, 7),
+                new Command.AbandonUnpark(node(), client(), 7),
+                new Command.DelayWill(claim(), 30_000));
+    }
+
     private Command timed() {
         String name = "duty-" + random.nextInt(3);
         String id = "id-" + random.nextInt(20);
@@ -108,7 +120,7 @@ public final class Samples {
                 id, "key", client().value(), random.nextInt(100_000), message(), random.nextBoolean());
     }
 
-    private Command claim(@Nullable Will will, @Nullable Long expirySeconds) {
+    private Command.ClaimSession claim(@Nullable Will will, @Nullable Long expirySeconds) {
         return new Command.ClaimSession(
                 client(),
                 node(),

@@ -30,7 +30,9 @@ public enum Feature {
     TIMETABLES,
 
     /** Gateways know named queues, and the metadata keeps their sessions as long as they ask. */
-    NAMED_QUEUES;
+    NAMED_QUEUES,
+    /** The metadata parks sessions, and delays the wills of drained clients. */
+    PLANNED_RESTARTS;
 
     /** Why something is refused that needs a feature. */
     public static final String NOT_YET =

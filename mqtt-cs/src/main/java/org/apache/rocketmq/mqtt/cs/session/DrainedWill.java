@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the metadata that the will of a drained client must wait. The connection stays open until then, because the
+ * client's next claim can be faster than the end of this one. Event loop only; ends with the session.
+ */
+final class DrainedWill {
+    private static final Logger LOG = LoggerFactory.getLogger(DrainedWill.class);
+
+    /** A gateway must also stop while the metadata does not answer. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    /** Completes when the metadata knows the delay, or never will. Never fails. */
+    final CompletionStage<Void> stored;
+
+    private boolean isWaiting = true;
+
+    private DrainedWill(CompletionStage<Void> stored) {
+        this.stored = stored;
+    }
+
+    /**
+     * @param close runs later on the event loop, when the connection need not wait any longer
+     * @return null if wills are not delayed
+     */
+    static @Nullable DrainedWill delay(NodeServices node, EventExecutor loop, Claim claim, Runnable close) {
+        Duration delay = node.settings().restarts().willDelay();
+        if (delay.isZero() || !(node.ports().sessions() instanceof DrainedWills store)) {
+            return null;
+        }
+        DrainedWill will =
+                new DrainedWill(Retry.untilDone(loop, LONGEST_PAUSE, failures -> store.delayWill(claim, delay))
+                        .exceptionally(fault -> {
+                            LOG.warn("client={} its will is not delayed", claim.client(), fault);
+                            return null;
+                        }));
+        Future<?> timer = loop.schedule(() -> will.stopWaiting(close), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        CompletionStage<Void> unused = will.stored.thenRunAsync(
+                () -> {
+                    timer.cancel(false);
+                    will.stopWaiting(close);
+                },
+                loop);
+        return will;
+    }
+
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    private void stopWaiting(Runnable close) {
+        if (isWaiting) {
+            isWaiting = false;
+            close.run();
+        }
+    }
+}

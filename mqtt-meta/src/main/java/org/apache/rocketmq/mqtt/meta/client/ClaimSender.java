@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.Command;
+import org.apache.rocketmq.mqtt.meta.command.Result;
+
+/** Sends the commands that make claims, with the further ones that moving connections need. Safe for any thread. */
+final class ClaimSender {
+    private static final long ABANDON_PAUSE_MILLIS = 500;
+
+    private final MetaOperations meta;
+    private final String node;
+    private final Scheduler scheduler;
+    private final AtomicLong attempts = new AtomicLong();
+
+    /** The last waiting claim of each client. Later ones follow it, so that the newest connection wins. */
+    private final Map<ClientId, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
+
+    ClaimSender(MetaOperations meta, String node, Scheduler scheduler) {
+        this.meta = meta;
+        this.node = node;
+        this.scheduler = scheduler;
+    }
+
+    /** The result is never {@link Result.Moving}. */
+    CompletionStage<Outcome> claim(Command.ClaimSession command) {
+        if (waiting.containsKey(command.client())) {
+            return afterMove(command);
+        }
+        return meta.send(command)
+                .thenCompose(outcome -> outcome.result() instanceof Result.Moving
+                        ? afterMove(command)
+                        : CompletableFuture.completedStage(outcome));
+    }
+
+    private CompletionStage<Outcome> afterMove(Command.ClaimSession command) {
+        MoveWait wait = new MoveWait(scheduler);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletionStage<?> before = waiting.put(command.client(), done);
+        CompletionStage<?> start = before == null ? wait.pause() : before;
+        return start.thenCompose(over -> repeat(command, wait)).whenComplete((outcome, fault) -> {
+            waiting.remove(command.client(), done);
+            done.complete(null);
+        });
+    }
+
+    private CompletionStage<Outcome> repeat(Command.ClaimSession command, MoveWait wait) {
+        return meta.send(wait.isOver() ? new Command.OvertakeSession(command) : command)
+                .thenCompose(outcome -> outcome.result() instanceof Result.Moving
+                        ? wait.pause().thenCompose(over -> repeat(command, wait))
+                        : CompletableFuture.completedStage(outcome));
+    }
+
+    /** Completes when all nodes know the client's new route. */
+    CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
+        long attempt = attempts.incrementAndGet();
+        CompletionStage<Outcome> done =
+                meta.done(new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY);
+        return meta.knownToAll(done)
+                .whenComplete((known, fault) -> {
+                    if (fault != null) {
+                        abandon(new Command.AbandonUnpark(node, parked.client(), attempt));
+                    }
+                })
+                .thenCombine(done, (known, outcome) -> {
+                    if (outcome.result() instanceof Result.Claimed claimed) {
+                        return claimed.outcome();
+                    }
+                    throw new GatewayException(Category.REFUSED, parked + " is not parked with this ticket");
+                });
+    }
+
+    /** Otherwise a claim without a connection could keep its will for as long as this node lives. */
+    private void abandon(Command.AbandonUnpark command) {
+        CompletionStage<Outcome> unused = meta.send(command).whenComplete((outcome, fault) -> {
+            if (fault != null && !meta.isClosed()) {
+                scheduler.after(ABANDON_PAUSE_MILLIS, () -> abandon(command));
+            }
+        });
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+
+/** The time for which one request waits for a moving connection. Its steps follow each other, on any thread. */
+final class MoveWait {
+    private static final long LONGEST_MILLIS = 2_000;
+    private static final long SHORTEST_PAUSE_MILLIS = 20;
+
+    private final Scheduler scheduler;
+    private final long startNanos = System.nanoTime();
+
+    MoveWait(Scheduler scheduler) {
+        this.scheduler = scheduler;
+    }
+
+    boolean isOver() {
+        return passedMillis() >= LONGEST_MILLIS;
+    }
+
+    /** The pauses grow, because all clients of a failed front may wait together. */
+    CompletionStage<Void> pause() {
+        long passed = passedMillis();
+        return pause(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(passed / 2, LONGEST_MILLIS - passed)));
+    }
+
+    CompletionStage<Void> pause(long millis) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        scheduler.after(millis, () -> over.complete(null));
+        return over;
+    }
+
+    private long passedMillis() {
+        return (System.nanoTime() - startNanos) / 1_000_000;
+    }
+}

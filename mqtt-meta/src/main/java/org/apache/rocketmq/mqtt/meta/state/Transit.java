@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.state;
+
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Union;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+
+/** How a claim passes from one gateway to another in a planned restart. Times are those of the state's clock. */
+sealed interface Transit {
+    Codec<Transit> CODEC = new Union<Transit>("transit")
+            .add(1, Parked.class, Codec.TEXT, MetaCodec.PAYLOAD, Codec.I64)
+            .add(2, Arrived.class, Codec.I64, Codec.NUMBER)
+            .add(3, Drained.class, Codec.NUMBER)
+            .codec();
+
+    /** The client is connected, but no node owns it. Its state is stored, also that of a clean session. */
+    record Parked(String lastNode, Payload seal, long untilMillis) implements Transit {}
+
+    /** The live claim continues a parked one. */
+    record Arrived(long atMillis, long attempt) implements Transit {}
+
+    /** The gateway closes the connection, or has done so. The will waits, and the row stays even without a session. */
+    record Drained(long willDelayMillis) implements Transit {}
+}
