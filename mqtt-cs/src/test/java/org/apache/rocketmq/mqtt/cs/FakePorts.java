@@ -101,6 +101,9 @@ public final class FakePorts {
     public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
 
     public boolean canPark = true;
+
+    public boolean isAnnouncing;
+    public StartPoint firstPoint = StartPoint.EARLIEST;
     public boolean watchesThrow;
     /** Delays the ends of the logs. */
     public final PortControl ends = new PortControl();
@@ -284,6 +287,11 @@ public final class FakePorts {
 
     private final class GatedStore implements MessageStore {
         @Override
+        public boolean isAnnouncing(ClientId publisher) {
+            return isAnnouncing;
+        }
+
+        @Override
         public CompletionStage<Void> append(Message message) {
             return appends.pass(() -> store.append(message));
         }
@@ -344,6 +352,11 @@ public final class FakePorts {
     }
 
     private final class GatedQueues implements LightQueues {
+        @Override
+        public StartPoint firstPoint() {
+            return firstPoint;
+        }
+
         @Override
         public QueueName queueOf(TopicFilter filter) {
             return store.queueOf(filter);

@@ -54,6 +54,11 @@ public interface LightQueues {
     /** A start point without a new request, for the queue of a client that has just connected. */
     StartPoint recentPoint();
 
+    /** Where {@link #watch} starts at the brokers that its start point lacks. */
+    default StartPoint firstPoint() {
+        return StartPoint.EARLIEST;
+    }
+
     /**
      * Asks all brokers for the ends of their logs. What they store after completion is at or after the returned point.
      * It is {@link StartPoint#UNKNOWN} for a broker that does not answer within half a second.

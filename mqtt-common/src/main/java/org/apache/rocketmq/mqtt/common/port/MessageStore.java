@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 
@@ -41,5 +42,10 @@ public interface MessageStore {
     /** Stores a message once, without a way to withdraw it. */
     default CompletionStage<Void> appendOnce(Message message, String key, boolean mayBeStored) {
         return appendOnce(message, key, mayBeStored, () -> true);
+    }
+
+    /** Whether other gateways are still being told of stored messages, so that the publisher's next could overtake them there. */
+    default boolean isAnnouncing(ClientId publisher) {
+        return false;
     }
 }

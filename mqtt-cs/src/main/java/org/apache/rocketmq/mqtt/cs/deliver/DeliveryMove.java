@@ -57,9 +57,15 @@ public record DeliveryMove(SessionDelivery delivery) {
         List<SessionChange> changes = new ArrayList<>();
         for (QueueSubscription each : delivery.subscriptions) {
             QueuePosition position = each.position();
-            position.next()
-                    .marks()
-                    .forEach((broker, place) -> changes.add(new SessionChange.Moved(each.queue, broker, place)));
+            Map<String, Long> next = new HashMap<>(position.next().marks());
+            if (!each.isResumed()) { // the next gateway would read all of a broker that has come since the SUBSCRIBE
+                delivery.context.loop.queues.firstPoint().marks().forEach((broker, first) -> {
+                    if (each.from.at(broker) == 0) {
+                        next.merge(broker, first, Math::max);
+                    }
+                });
+            }
+            next.forEach((broker, place) -> changes.add(new SessionChange.Moved(each.queue, broker, place)));
             position.early()
                     .forEach((broker, places) -> changes.add(new SessionChange.SentAhead(each.queue, broker, places)));
         }

@@ -160,7 +160,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
         if (step == Step.ANSWERS && handler.isLoggingIn()) { // its AUTH has waited behind other packets
             step = Step.AWAITS_CLIENT;
             decoder.release(HoldReason.MOVING);
-        } else if (step == Step.ANSWERS && isAnswered()) {
+        } else if (step == Step.ANSWERS && isAnswered() && (isAnnounced() || isUrgent())) {
             step = Step.WRITES;
             delivery().pause();
             proceedSoon(); // the decoder may be running
@@ -176,11 +176,20 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private boolean mayStopReading() {
         // After that time, other members get the messages, as they do when a member is silent.
-        boolean owesNothing = !delivery().owesGroups() || (isRequired && now() - begunAt > longestNanos() / 2);
+        boolean owesNothing = !delivery().owesGroups() || isUrgent();
         return owesNothing
                 && !handler.isLoggingIn()
                 && !delivery().holdsGroupMessages()
                 && node.ports().nodes().isLeaseSure();
+    }
+
+    private boolean isUrgent() {
+        return isRequired && now() - begunAt > longestNanos() / 2;
+    }
+
+    /** Otherwise the client's next message could overtake its last ones on the way to a third gateway [MQTT-4.6.0-5]. */
+    private boolean isAnnounced() {
+        return !node.ports().store().isAnnouncing(handler.client().id());
     }
 
     private boolean isAnswered() {

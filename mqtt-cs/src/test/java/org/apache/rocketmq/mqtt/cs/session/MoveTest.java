@@ -22,7 +22,9 @@ import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -333,5 +335,34 @@ final class MoveTest {
         device.move(next);
 
         assertThat(device.isOpen()).isFalse();
+    }
+
+    @Test
+    void leavesOnlyWhenOtherGatewaysKnowItsLastMessages() {
+        TestClient device = device(true);
+        fakes.isAnnouncing = true;
+        device.fire(MoveRequest.REQUIRED);
+        old.pass(Duration.ofSeconds(1));
+        assertThat(device.handover()).isNull();
+
+        fakes.isAnnouncing = false;
+        old.pass(Duration.ofMillis(5));
+        device.arriveAt(next);
+        assertThat(device.isOpen()).isTrue();
+    }
+
+    @Test
+    void skipsTheOldMessagesOfABrokerThatHasComeSinceItsSubscription() {
+        TestClient device = device(false);
+        fakes.firstPoint = StartPoint.EARLIEST.with("later", 700);
+        device.move(next);
+        device.drop();
+
+        SessionStore.Claimed stored =
+                fakes.metadata.claim(DEVICE, false, null).toCompletableFuture().join();
+        assertThat(stored.state().positions().values())
+                .extracting(each -> each.at("later"))
+                .containsExactly(700L, 700L);
+        assertThat(fakes.metadata.release(stored.claim(), List.of())).isCompleted();
     }
 }

@@ -159,6 +159,11 @@ public final class CommitLogTracker {
         return marks(Broker::mark);
     }
 
+    /** See {@link Broker#firstMark}. */
+    public StartPoint firstMarks() {
+        return marks(Broker::firstMark);
+    }
+
     private StartPoint marks(ToLongFunction<Broker> markOf) {
         Map<String, Long> marks = new HashMap<>();
         for (Broker broker : brokers.all()) {

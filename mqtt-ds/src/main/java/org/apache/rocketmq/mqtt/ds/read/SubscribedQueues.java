@@ -157,6 +157,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     @Override
+    public StartPoint firstPoint() {
+        return cluster.commitLogs().firstMarks();
+    }
+
+    @Override
     public CompletionStage<StartPoint> currentPoint(long sinceNanos) {
         return cluster.commitLogs().currentMarks(sinceNanos);
     }

@@ -170,6 +170,11 @@ public final class LmqMessageStore implements MessageStore {
         });
     }
 
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return sequences.containsKey(publisher);
+    }
+
     /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
     private CompletionStage<Void> answerApi(Message message, @Nullable Once deduplication) {
         QueueName waiting = LmqNames.of(SpecialTopics.ALL_API_ANSWERS);
