@@ -48,8 +48,7 @@ ROLES=front
 . "$INSTALL/bin/common.sh"
 
 launch_main() {
-    # Java would keep the addresses of a name for 30 seconds, and find new gateways late.
-    launch_part front "$INSTALL/lib/*" "-Dsun.net.inetaddr.ttl=1 ${MQTT_FRONT_JAVA_OPTS:--Xms64m -Xmx512m}" FrontMain "$1"
+    launch_part front "$INSTALL/lib/*" "${MQTT_FRONT_JAVA_OPTS:--Xms64m -Xmx512m}" FrontMain "$1"
 }
 
 case ${1:-} in

@@ -65,7 +65,7 @@ spec:
               value: 0.0.0.0
             - name: MQTT_ADMIN_TOKEN
               valueFrom: {secretKeyRef: {name: rocketmq-mqtt, key: adminToken}}
-            # Each event loop has one link to each gateway, so a front needs at least as many as a gateway has.
+            # Each event loop has one link to each gateway, so all fronts together need as many as a gateway has.
             - name: MQTT_NETTY_WORKER_THREAD_NUM
               value: "2"
             - name: MQTT_STOP_TIMEOUT

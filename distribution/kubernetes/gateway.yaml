@@ -33,8 +33,6 @@ metadata:
 spec:
   serviceName: mqtt-gateway
   # autoscaler.yaml sets "replicas". With a number here, each "kubectl apply" would undo its work.
-  # An update waits until the fronts have found the new pod.
-  minReadySeconds: 15
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: mqtt-gateway}
@@ -106,6 +104,8 @@ spec:
             periodSeconds: 10
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
+            # An update must not stop the next pod before the fronts know this one, and DNS may cache for 30 s.
+            initialDelaySeconds: 35
             periodSeconds: 2
           lifecycle:
             preStop:
