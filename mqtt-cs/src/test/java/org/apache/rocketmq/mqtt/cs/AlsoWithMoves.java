@@ -42,7 +42,9 @@ public @interface AlsoWithMoves {
 
         @Override
         public Stream<ClassTemplateInvocationContext> provideClassTemplateInvocationContexts(ExtensionContext context) {
-            return Stream.of(new Run(false), new Run(true));
+            return ConformanceRun.current() == null
+                    ? Stream.of(new Run(false), new Run(true))
+                    : Stream.of(new Run(false));
         }
 
         @Override

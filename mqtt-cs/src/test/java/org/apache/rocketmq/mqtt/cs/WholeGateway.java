@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.Message;
 
 /** A gateway that listens on a port, for a {@link ConformanceRun}. */
@@ -23,4 +26,15 @@ public interface WholeGateway {
 
     /** Deletes all sessions and retained messages. No client is connected. */
     void clear();
+
+    /** Completes after some rounds of an event loop. It reads its sockets before a task that it has scheduled itself. */
+    static CompletableFuture<Void> runLoop(EventLoopGroup loop, int rounds) {
+        if (rounds == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.supplyAsync(() -> runLoop(loop, rounds - 1), task -> {
+                    Object unused = loop.schedule(task, 0, TimeUnit.SECONDS);
+                })
+                .thenCompose(rest -> rest);
+    }
 }

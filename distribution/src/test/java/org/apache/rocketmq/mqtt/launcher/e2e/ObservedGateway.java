@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -30,6 +29,7 @@ import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.launcher.meters.PrometheusMeters;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -120,20 +120,12 @@ final class ObservedGateway implements BeanPostProcessor, WholeGateway {
     }
 
     private void runLoop() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        afterRounds(LOOP_ROUNDS, done);
-        done.join();
+        WholeGateway.runLoop(beans.getBean(ClientLoops.class).group(), LOOP_ROUNDS)
+                .join();
     }
 
-    /** A loop reads its sockets before it runs a task that it has scheduled itself. */
-    private void afterRounds(int rounds, CompletableFuture<Void> done) {
-        if (rounds == 0) {
-            done.complete(null);
-        } else {
-            Future<?> unused = beans.getBean(ClientLoops.class)
-                    .group()
-                    .schedule(() -> afterRounds(rounds - 1, done), 0, TimeUnit.SECONDS);
-        }
+    boolean hasDepartures() {
+        return beans.getBean("prometheus", PrometheusMeters.class).sum("mqtt_connections_leaving") > 0;
     }
 
     private Ports ports() {

@@ -3,20 +3,62 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.ConformanceRun;
+import org.apache.rocketmq.mqtt.cs.WholeGateway;
+import org.apache.rocketmq.mqtt.cs.front.ObservedFront;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The conformance tests of mqtt-cs over TCP, against a gateway with real metadata and the example store. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere, bytes on the loopback interface arrive after their write")
 final class OwnStoreConformanceTest {
 
+    private static final String SECRET = "the secret of a front";
+
+    private final int linkPort = FreePorts.one();
+
+    @AfterEach
+    void forgetGateway() {
+        ObservedGateway.STARTED.remove();
+    }
+
     @Test
     void passesAllTestsThatSpeakOnlyMqtt() throws Exception {
-        GatewayUnderTest gateway = ExampleStore.gateway(Map.of(
+        GatewayUnderTest gateway = start(false);
+        try (gateway) {
+            passes(ObservedGateway.STARTED.get());
+        }
+    }
+
+    @ParameterizedTest(name = "with a move after each packet: {0}")
+    @ValueSource(booleans = {false, true})
+    void passesThemThroughAFront(boolean moves) throws Exception {
+        GatewayUnderTest gateway = start(moves);
+        ObservedGateway observed = ObservedGateway.STARTED.get();
+        try (gateway;
+                ObservedFront front =
+                        new ObservedFront(observed, "127.0.0.1:" + linkPort, SECRET, observed::hasDepartures)) {
+            passes(front);
+            assertThat(front.moves() > 0).isEqualTo(moves);
+        }
+    }
+
+    private GatewayUnderTest start(boolean moves) throws IOException {
+        return ExampleStore.gateway(Map.of(
+                "MQTT_FRONT_LINK_PORT",
+                Integer.toString(linkPort),
+                "MQTT_FRONT_SECRET",
+                SECRET,
+                "MQTT_MOVE_AFTER_EACH_PACKET",
+                Boolean.toString(moves),
                 "MQTT_EXTENSION",
                 ObservedGateway.class.getName(),
                 "MQTT_NETTY_WORKER_THREAD_NUM",
@@ -27,15 +69,14 @@ final class OwnStoreConformanceTest {
                 "0",
                 "MQTT_MAX_TOPIC_LENGTH",
                 Integer.toString(ClientLimits.DEFAULTS.maxTopicLength())));
-        try (gateway) {
-            ConformanceRun.Result result = ConformanceRun.against(ObservedGateway.STARTED.get());
+    }
 
-            assertThat(result.failures()).isEmpty();
-            assertThat(result.passed())
-                    .as("passed, beside %d left out", result.leftOut())
-                    .isGreaterThan(400);
-        } finally {
-            ObservedGateway.STARTED.remove();
-        }
+    private static void passes(WholeGateway gateway) {
+        ConformanceRun.Result result = ConformanceRun.against(gateway);
+
+        assertThat(result.failures()).isEmpty();
+        assertThat(result.passed())
+                .as("passed, beside %d left out", result.leftOut())
+                .isGreaterThan(400);
     }
 }

@@ -44,7 +44,7 @@ public final class Front implements AutoCloseable {
     private final LinkSide side;
     private final Transports transports;
     private final EventLoopGroup acceptor;
-    private final EventLoopGroup workers;
+    final EventLoopGroup workers;
     private final Map<EventExecutor, Router> routers = new HashMap<>();
     private final ServerSockets listening = new ServerSockets();
 

@@ -109,6 +109,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
             stay();
         } else {
             step = Step.AWAITS_CLIENT;
+            node.meters().leaving.up();
             begunAt = now();
             delivery().pauseGroups();
             checkRegularly();
@@ -293,9 +294,19 @@ final class Departure extends ChannelInboundHandlerAdapter {
         PortCall.execute(channel.eventLoop(), () -> ownership.owner().end(request));
     }
 
-    private void cancel() {
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        endAttempt();
+    }
+
+    private void endAttempt() {
+        node.meters().leaving.add(step == Step.NONE ? 0 : -1);
         step = Step.NONE;
         attempt++;
+    }
+
+    private void cancel() {
+        endAttempt();
         decoder.release(HoldReason.MOVING);
     }
 

@@ -27,6 +27,7 @@ public final class SessionMeters {
 
     final Gauge connections;
     final Gauge subscriptions;
+    final Gauge leaving;
     private final Counter storeFailed;
     final Counter willFailed;
     final Counter writeFailed;
@@ -50,6 +51,7 @@ public final class SessionMeters {
     public SessionMeters(Meters meters) {
         connections = new Gauge(meters, "mqtt_connections");
         subscriptions = new Gauge(meters, "mqtt_subscriptions");
+        leaving = new Gauge(meters, "mqtt_connections_leaving");
         storeFailed = meters.discard("store_failed");
         writeFailed = meters.counter("mqtt_endings_failed");
         resumed = meters.counter("mqtt_sessions_resumed");
