@@ -157,6 +157,9 @@ public final class Gateway implements Launch.Part {
 
     private List<String> startWarnings() {
         List<String> all = new ArrayList<>(StoreDefaults.warnings(context.getBean(Ports.class)));
+        all.addAll(StoreDefaults.ofWillDelay(
+                context.getBean(Ports.class).sessions(),
+                settings.connect().restarts().willDelay()));
         all.addAll(Listening.warnings(
                 settings.amqp(), context.getBean(MqttServer.class).addresses().keySet()));
         return all;

@@ -2,10 +2,12 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -63,6 +65,14 @@ final class StoreDefaults {
                         warnings(RetryStore.class, ports.retries()))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    /** A store of sessions that an extension provides or wraps cannot delay wills. */
+    static List<String> ofWillDelay(SessionStore store, Duration delay) {
+        return delay.isZero() || store instanceof DrainedWills
+                ? List.of()
+                : List.of("extension: " + store.getClass().getName()
+                        + " stores the sessions, so drainWillDelaySeconds has no effect");
     }
 
     static <T> List<String> warnings(Class<T> port, T store) {
