@@ -36,11 +36,15 @@ public final class BrokerDefaults {
     private static Optional<String> nameServers(Map<String, String> environment, Properties system) {
         String command = system.getProperty("sun.java.command", "");
         return option(command, "--?namesrvAddr|-n")
-                .or(() -> option(command, "--?configFile|-c")
-                        .map(file -> read(Path.of(file)).getProperty("namesrvAddr")))
+                .or(() -> inFile(command, "--?configFile|-c"))
                 .or(() -> Optional.ofNullable(system.getProperty("rocketmq.namesrv.addr")))
                 .or(() -> Optional.ofNullable(environment.get("NAMESRV_ADDR")))
+                .or(() -> inFile(command, "--?brokerConfigPath|-bc")) // -c of "mqbroker --enable-proxy"
                 .map(addresses -> addresses.replaceFirst("[;\\s]+$", ""));
+    }
+
+    private static Optional<String> inFile(String command, String names) {
+        return option(command, names).map(file -> read(Path.of(file)).getProperty("namesrvAddr"));
     }
 
     /** Java joins the arguments with blanks, so a value ends at the next option, or at a key=value, which brokers ignore. */

@@ -36,6 +36,15 @@ final class BrokerDefaultsTest {
     }
 
     @Test
+    void readsTheFileOfABrokerWithAProxy() throws IOException {
+        Path file = Files.writeString(folder.resolve("broker.conf"), "namesrvAddr=file:1");
+        Properties system = new Properties();
+        system.setProperty("sun.java.command", "ProxyStartup -pm local -bc " + file);
+
+        assertThat(BrokerDefaults.addTo(Map.of(), folder, system)).containsEntry("MQTT_NAMESRV_ADDR", "file:1");
+    }
+
+    @Test
     void keepsTheNameServersOfTheGateway() throws IOException {
         Files.writeString(folder.resolve("service.conf"), "NAMESRV_ADDR=own:1");
 
