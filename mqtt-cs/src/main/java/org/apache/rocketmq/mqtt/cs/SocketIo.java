@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -31,6 +30,6 @@ public final class SocketIo {
         return new MultiThreadIoEventLoopGroup(
                 threads,
                 new DefaultThreadFactory(threadName),
-                EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                EPOLL ? HalfClosureEpoll.newFactory() : NioIoHandler.newFactory());
     }
 }

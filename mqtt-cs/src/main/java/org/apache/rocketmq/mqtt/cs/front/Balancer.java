@@ -69,8 +69,8 @@ final class Balancer {
         return links.stream().mapToInt(link -> link.leaving() + link.arriving()).sum();
     }
 
-    void forgetSlowMoves(long now) {
-        links.forEach(link -> link.forgetSlowMoves(now));
+    void tick(long now) {
+        links.forEach(link -> link.tick(now));
     }
 
     /** Moves a batch from the fullest gateway. That keeps at least the average, so no stream has to move back. */

@@ -233,6 +233,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     void keepWaiting(long now) {
         if (now - deadline >= 0) {
             close(Reason.NO_GATEWAY, "no gateway has taken it in time");
+        } else if (inputEnded && transit != null && transit.hasOnlyConnect()) {
+            // its late CONNECT could take over the client's next connection
+            close(Reason.NO_GATEWAY, "it has given up waiting for a gateway");
         } else if (transit != null && transit.answersPings(deadline - now) && channel.isWritable()) {
             ByteBuf answers = transit.answerPings();
             if (answers.isReadable()) {

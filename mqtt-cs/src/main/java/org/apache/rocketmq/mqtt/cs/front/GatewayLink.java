@@ -143,19 +143,22 @@ final class GatewayLink extends LinkHandler {
         }
     }
 
-    void forgetSlowMoves(long now) {
+    /** Notices silence, and forgets slow moves. */
+    void tick(long now) {
+        status.set(availability());
         leaving.values().removeIf(askedAt -> now - askedAt > SLOW_MOVE_NANOS);
     }
 
+    /** A silent gateway may be dead, and the clients that it gets would be closed with its link. */
     Availability availability() {
-        return channel.isActive() ? availability : Availability.NOT_READY;
+        return channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
+                ? availability
+                : Availability.NOT_READY;
     }
 
-    /** Whether the gateway is ready, answers, and has not just declined a ticket. */
+    /** Whether the gateway is ready and has not just declined a ticket. */
     boolean isHealthy() {
-        return availability() == Availability.READY
-                && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
-                && router.loop.now() - avoidedUntil >= 0;
+        return availability() == Availability.READY && router.loop.now() - avoidedUntil >= 0;
     }
 
     int size() {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,17 +24,21 @@ final class GatewayStates {
     private final int eventLoops;
     private final Map<String, Map<Entry, Availability>> byGateway = new TreeMap<>();
 
-    /** The state of one link. */
+    /** The state of one link; only its event loop changes it. */
     final class Entry {
         private final String gateway;
         volatile int streams;
+        private @Nullable Availability last;
 
         private Entry(String gateway) {
             this.gateway = gateway;
         }
 
         void set(Availability availability) {
-            change(gateway, links -> links.put(this, availability));
+            if (availability != last) {
+                last = availability;
+                change(gateway, links -> links.put(this, availability));
+            }
         }
 
         void remove() {

@@ -30,9 +30,7 @@ final class GracefulClose extends ChannelDuplexHandler {
                 channel.pipeline().addFirst(new GracefulClose()).firstContext();
         Future<?> timer = channel.eventLoop().schedule(() -> first.close(), longest.toNanos(), TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(closed -> timer.cancel(false));
-        if (!((DuplexChannel) channel).isInputShutdown()) { // with epoll, a read after the end of the input fails
-            channel.config().setAutoRead(true);
-        }
+        channel.config().setAutoRead(true);
         channel.close(); // WebSocket and TLS write their last frames
     }
 

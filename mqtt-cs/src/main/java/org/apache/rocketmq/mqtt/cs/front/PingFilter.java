@@ -39,7 +39,7 @@ final class PingFilter {
     }
 
     /** Returns 0 if the packet is incomplete or malformed; the next gateway deals with it. */
-    private static int sizeAt(ByteBuf packets, int start) {
+    static int sizeAt(ByteBuf packets, int start) {
         int available = packets.writerIndex() - start;
         int length = 0;
         for (int i = 1; i <= MAX_LENGTH_BYTES && i < available; i++) {

@@ -93,7 +93,7 @@ final class Router {
             declined.forEach(this::enqueue);
             declined.clear();
         }
-        balancer.forgetSlowMoves(now);
+        balancer.tick(now);
         route();
         if (withTicket.isEmpty()) {
             balancer.rebalance();

@@ -43,6 +43,11 @@ final class Transit {
         return !handover.ticket().isEmpty();
     }
 
+    /** Whether a new connection has sent its CONNECT and nothing else. */
+    boolean hasOnlyConnect() {
+        return !hasTicket() && PingFilter.sizeAt(unread.peek(), 0) == unread.size();
+    }
+
     boolean hasRoom() {
         return unread.size() < (budget.isScarce() ? MAX_BYTES_IF_SCARCE : MAX_BYTES);
     }

@@ -78,12 +78,21 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         } else if (frame == LinkFrame.Signal.INPUT_ENDED) {
             endInput();
         } else if (frame == LinkFrame.Signal.MOVE_IF_EASY && !mustMove) {
-            fire(MoveRequest.IF_EASY);
+            moveIfEasy();
         } else if (frame == LinkFrame.Signal.MOVE && !mustMove) {
             mustMove = true;
             fire(MoveRequest.REQUIRED);
         } else if (frame == LinkFrame.Signal.PAUSED && departure != null) {
             end(new LinkFrame.Left(departure, unread.peek()));
+        }
+    }
+
+    /** With each move of a client that does not read, the front would have to keep another full write buffer. */
+    private void moveIfEasy() {
+        if (unsent.isEmpty()) {
+            fire(MoveRequest.IF_EASY);
+        } else {
+            stays();
         }
     }
 

@@ -262,7 +262,7 @@ public final class MqttServer implements AutoCloseable {
      * connection closes when the client's messages are stored and acknowledged; its session state is stored when its
      * claim ends. Wills are published, because the clients did not send DISCONNECT [MQTT-3.1.2-8].
      *
-     * <p>Connections of fronts are handed over instead.
+     * <p>Connections of fronts are handed over instead, and get {@linkplain LastStreams more time}.
      *
      * <p>Takes slightly longer than the close time-out at most; the remaining connections are then closed at once. Does
      * nothing if the server is closed already.
@@ -285,8 +285,8 @@ public final class MqttServer implements AutoCloseable {
         current.transports.close();
         drain();
         if (!connections.newCloseFuture().awaitUninterruptibly(remaining(deadline), TimeUnit.NANOSECONDS)) {
-            LOG.warn("{} connections closed with requests unanswered", connections.size());
-            connections.close().awaitUninterruptibly();
+            closeUnanswered();
+            LastStreams.finish(connections);
         }
         if (fronts != null) {
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
@@ -302,6 +302,14 @@ public final class MqttServer implements AutoCloseable {
         current.acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
         if (sharedLoops == null) {
             current.workers.close();
+        }
+    }
+
+    private void closeUnanswered() {
+        long count = directConnections().count();
+        if (count > 0) {
+            LOG.warn("{} connections closed with requests unanswered", count);
+            connections.close(channel -> !(channel instanceof FrontConnection)).awaitUninterruptibly();
         }
     }
 

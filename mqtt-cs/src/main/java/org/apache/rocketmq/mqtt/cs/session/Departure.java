@@ -89,8 +89,6 @@ final class Departure extends ChannelInboundHandlerAdapter {
             begin(request);
         } else if (step == Step.NONE || !(event instanceof EndRequest request)) {
             ctx.fireUserEventTriggered(event);
-        } else if (request == EndRequest.STOP) {
-            isRequired = true;
         } else if (step != Step.PARKS) {
             endHere(request);
         } else if (request != EndRequest.TAKEN_OVER) { // then the metadata refuses to park the session

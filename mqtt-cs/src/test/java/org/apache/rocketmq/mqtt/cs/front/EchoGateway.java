@@ -44,6 +44,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     volatile Availability availability = Availability.READY;
     volatile Duration patience = Duration.ofMinutes(1);
     volatile boolean declines;
+    volatile boolean closesAtInputEnd = true;
     volatile boolean resumes = true;
     volatile boolean followsRequests = true;
 
@@ -129,7 +130,9 @@ final class EchoGateway implements StreamAcceptor, Closeable {
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
             if (event == ChannelInputShutdownEvent.INSTANCE) {
                 inputEnds.incrementAndGet();
-                ctx.close();
+                if (closesAtInputEnd) {
+                    ctx.close();
+                }
             } else if (event instanceof MoveRequest) {
                 moveRequests.incrementAndGet();
                 if (followsRequests) {

@@ -123,6 +123,26 @@ final class MovesTest extends FrontTestBase {
     }
 
     @Test
+    void aConnectThatWasGivenUpReachesNoGatewayUnlessPacketsFollowIt() throws Exception {
+        settings.connectTimeout = Duration.ofMinutes(1);
+        first.availability = Availability.NOT_READY;
+        Front front = front(first);
+        byte[] packets = Bytes.joined(Bytes.connect("sensor"), Bytes.publish("t/a", "m"));
+        RawClient sensor = socket(front);
+        sensor.send(packets);
+        sensor.shutDownOutput();
+        RawClient impatient = socket(front);
+        impatient.send(Bytes.connect("c"));
+        impatient.shutDownOutput();
+        assertThat(impatient.isClosed()).isTrue();
+
+        first.availability = Availability.READY;
+
+        assertThat(sensor.receiveBytes(packets.length)).isEqualTo(packets);
+        assertThat(first.bytesRead).hasValue(packets.length);
+    }
+
+    @Test
     void aNewGatewayGetsItsShareAndNothingMovesBack() throws Exception {
         List<RawClient> clients = clientsOfFirst(40);
 
@@ -134,6 +154,37 @@ final class MovesTest extends FrontTestBase {
         }
         assertThat(first.moveRequests).hasValue(20);
         assertThat(second.moveRequests).hasValue(0);
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsNotMovedForTheBalance() throws Exception {
+        bufferBytes = 1 << 20;
+        byte[] much = randomBytes(12 << 20);
+        RawClient slow = clientsOfFirst(4).get(0);
+        slow.send(much);
+        until(() -> first.bytesRead.get() == 4 + much.length);
+
+        second.availability = Availability.READY;
+        until(() -> second.tickets.get() > 0);
+
+        assertThat(slow.receiveBytes(much.length)).isEqualTo(much);
+    }
+
+    @Test
+    void aSilentGatewayGetsNoTicket() throws Exception {
+        RawClient client = clientsOfFirst(1).get(0);
+        second.availability = Availability.READY;
+        until(() -> meters.gauge("mqtt_front_gateways") == 2);
+
+        second.run(
+                () -> { // it hangs meanwhile
+                    until(() -> meters.gauge("mqtt_front_gateways") == 1);
+                    first.availability = Availability.STOPPING;
+                    until(() -> waiting() == 1);
+                });
+
+        assertEcho(client);
+        assertThat(meters.count("mqtt_link_failures", "reason", "silent")).isZero();
     }
 
     @Test

@@ -82,6 +82,40 @@ final class StreamsTest extends FrontTestBase {
     }
 
     @Test
+    void theLastBytesReachAClientThatHasShutDownItsOutput() throws Exception {
+        gateway.closesAtInputEnd = false;
+        Front front = front(gateway);
+        RawClient client = client(front);
+        Channel stream = gateway.streams.get(0);
+        client.shutDownOutput();
+        until(() -> gateway.inputEnds.get() == 1);
+        RawClient other = client(front);
+
+        gateway.run(() -> {
+            stream.writeAndFlush(Unpooled.wrappedBuffer(MUCH));
+            stream.close();
+        });
+        assertEcho(other); // the front has all bytes now
+
+        assertThat(client.receiveBytes(MUCH.length)).isEqualTo(MUCH);
+        assertThat(client.receiveText()).isEmpty();
+    }
+
+    @Test
+    void aSlowClientThatShutsDownItsOutputGetsWhatHasWaited() throws Exception {
+        Front front = front(gateway);
+        RawClient client = client(front);
+
+        client.send(MUCH);
+        client.shutDownOutput();
+        until(gateway.streams::isEmpty);
+        client(front); // the front has all bytes now
+
+        assertThat(client.receiveBytes(MUCH.length)).isEqualTo(MUCH);
+        assertThat(client.receiveText()).isEmpty();
+    }
+
+    @Test
     void aStreamHasThePortOfTheListener() throws Exception {
         Front front = front(gateway);
         client(front);

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
@@ -127,6 +129,34 @@ final class ServerBehindFrontTest {
 
             assertThat(client.receive(4)).isEqualTo("20020000");
             client.expectClose(1000);
+        }
+    }
+
+    @Test
+    void afterItsTimeOutAStopStillMovesSessionsAndShutsDownTheOthers() throws Exception {
+        ConnectSettings.Builder settings = ConnectSettings.builder();
+        settings.closeTimeout = Duration.ofSeconds(1);
+        try (ServerUnderTest server = new ServerUnderTest(settings, TCP);
+                Front front = front(server, TCP)) {
+            server.with(RawClient.connected(addressOf(front), "a"));
+            server.with(RawClient.connected(addressOf(front), "b"));
+            RawClient direct = server.with(RawClient.connected(server.address("mqtt"), "direct"));
+            server.fakes.appends.shut();
+            direct.send(Bytes.publish("t/a", "unanswered", 1, 1));
+            await().until(() -> server.fakes.appends.size() == 1);
+            server.fakes.releases.shut();
+            Thread stop = new Thread(server::stop);
+            stop.start();
+
+            assertThat(direct.isClosed()).isTrue(); // at the time-out
+            server.fakes.releases.carryOut(0);
+
+            await().until(() -> meters.gauge("mqtt_front_waiting") == 1);
+            await().until(() -> server.fakes.meters.count("mqtt_disconnects", "reason", "shutdown") == 2);
+            server.fakes.appends.open();
+            server.fakes.releases.open();
+            stop.join();
+            Stream.of("a", "b").map(ClientId::new).forEach(server.fakes.metadata::patiencePasses);
         }
     }
 
