@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.api.report.SystemSource;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
@@ -219,6 +220,21 @@ final class ConsoleTest {
         browser.click(".notice button", "Close");
         browser.click("button", "Stop");
         browser.await("p", "The subscription to plant/# has ended");
+    }
+
+    @Test
+    void showsAnOwnStoreInPlaceOfTheBrokers() throws Exception {
+        gateway.system.store = new SystemSource.OwnStore("org.example.OurStore", "disk is full");
+        try {
+            show("#/clients");
+            show("#/overview");
+            browser.await("main a", "Store");
+            show("#/cluster");
+            browser.await("code", "org.example.OurStore");
+            browser.await(".state.error", "disk is full");
+        } finally {
+            gateway.system.store = null;
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.TopicLevels;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
+import org.jspecify.annotations.Nullable;
 
 /** The state of a gateway, its brokers and its shared groups, which a test sets. */
 final class FakeSystem implements SystemSource, LocalSubscriptions {
@@ -17,6 +18,7 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     private final FakeClients clients;
     private final Instant startedAt = Instant.now();
 
+    volatile SystemSource.@Nullable OwnStore store;
     volatile String brokerState = "ok";
     volatile List<Group> groups = List.of();
     volatile List<String> filters = List.of();
@@ -43,6 +45,11 @@ final class FakeSystem implements SystemSource, LocalSubscriptions {
     @Override
     public List<SystemSource.Finding> findings() {
         return List.of(new SystemSource.Finding("a", "advice", "enablePropertyFilter", "false", "true", "reads more"));
+    }
+
+    @Override
+    public SystemSource.@Nullable OwnStore store() {
+        return store;
     }
 
     @Override
