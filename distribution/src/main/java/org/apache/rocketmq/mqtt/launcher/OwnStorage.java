@@ -45,7 +45,7 @@ final class OwnStorage implements Storage {
         writer = new StoreWriter(store, parts.routes(), hasPrivateP2p, tracer, parts.meters());
         queues = new StoreQueues(store);
         archive = new StoreArchive(store);
-        subscribers = new SystemMessages(parts.routes(), queues::queueOf, writer::appendTo);
+        subscribers = new SystemMessages(parts.routes(), writer::appendTo);
         receipts = new ReceiptDesk(
                 awaitedReceipts,
                 parts.settings().devices().receipts(),

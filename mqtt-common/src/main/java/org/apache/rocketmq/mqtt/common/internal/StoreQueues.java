@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +16,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
-import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 
-/** Names the queues of a {@link Store}, and reads them. Stores and sessions keep the names, so they must not change. */
+/** Reads the queues of a {@link Store}. They have the same names as in RocketMQ, so stored sessions outlive a change of the store. */
 public record StoreQueues(Store store) implements LightQueues, StoredQueues {
 
     /** A connection waits no longer for the ends of the logs. */
@@ -29,30 +25,22 @@ public record StoreQueues(Store store) implements LightQueues, StoredQueues {
 
     @Override
     public QueueName queueOf(TopicFilter filter) {
-        return named("filter", filter.value());
+        return LmqNames.of(filter);
     }
 
     @Override
     public QueueName peerQueueOf(ClientId client) {
-        return named("direct", client.value());
+        return LmqNames.ofDirectQueue(client);
     }
 
     @Override
     public QueueName retryQueueOf(ClientId client) {
-        return named("retry", client.value());
+        return LmqNames.ofRetryQueue(client);
     }
 
     @Override
     public QueueName deadLetterQueueOf(ClientId client) {
-        return named("dead", client.value());
-    }
-
-    private static QueueName named(String kind, String text) {
-        String name = kind + '-' + URLEncoder.encode(text, StandardCharsets.UTF_8);
-        return new QueueName(
-                name.length() <= QueueName.MAX_LENGTH
-                        ? name
-                        : kind + '_' + HexFormat.of().formatHex(Sha256.of(text)));
+        return LmqNames.ofDeadLetterQueue(client);
     }
 
     @Override

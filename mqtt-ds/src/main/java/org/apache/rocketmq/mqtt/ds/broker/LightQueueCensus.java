@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 
 /**

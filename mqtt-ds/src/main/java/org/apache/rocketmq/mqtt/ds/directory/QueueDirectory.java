@@ -3,12 +3,12 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.event;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Receipts.Outcome;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -11,7 +12,6 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON text of a receipt: see docs/receipts.md. */

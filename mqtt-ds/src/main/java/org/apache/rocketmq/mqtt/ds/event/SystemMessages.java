@@ -5,8 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -15,22 +15,15 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher.QueueStore;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 
 /** Publishes messages of the gateway itself to MQTT subscribers. Backend services do not receive them. Any thread. */
 public final class SystemMessages {
 
     private final RouteTable routes;
-    private final Function<TopicFilter, QueueName> names;
+
     private final QueueStore store;
 
-    SystemMessages(RouteTable routes, QueueStore store) {
-        this(routes, LmqNames::of, store);
-    }
-
-    /** @param names the queue of each filter in the store */
-    public SystemMessages(RouteTable routes, Function<TopicFilter, QueueName> names, QueueStore store) {
-        this.names = names;
+    public SystemMessages(RouteTable routes, QueueStore store) {
         this.routes = routes;
         this.store = store;
     }
@@ -50,7 +43,7 @@ public final class SystemMessages {
         Set<QueueName> queues = new LinkedHashSet<>();
         routes.match(message.topic(), filter -> {
             if (mayReceive.test(filter)) {
-                queues.add(names.apply(filter));
+                queues.add(LmqNames.of(filter));
             }
         });
         return queues.isEmpty()

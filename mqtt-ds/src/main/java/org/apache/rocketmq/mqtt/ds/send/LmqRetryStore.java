@@ -3,13 +3,13 @@ package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Redelivery;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /**

@@ -3,11 +3,11 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
-import org.apache.rocketmq.mqtt.ds.format.LmqNames;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.ds.format;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LmqNames {
 
-    static final String PREFIX = "%LMQ%";
+    public static final String PREFIX = "%LMQ%";
     private static final String ESCAPED = PREFIX + "~e%";
     private static final String HASHED = PREFIX + "~h%";
     private static final String DIRECT = PREFIX + "%p2p%";
@@ -129,16 +129,16 @@ public final class LmqNames {
         return client == null || ClientId.fault(client) != null ? null : new ClientId(client);
     }
 
-    static boolean isDirect(String name) {
+    public static boolean isDirect(String name) {
         return name.startsWith(DIRECT);
     }
 
-    static boolean isRetry(String name) {
+    public static boolean isRetry(String name) {
         return name.startsWith(RETRY);
     }
 
     /** The topic of a queue; null if its name is a hash, or of a filter with wildcards, a client or a node. */
-    static @Nullable String topicOf(String name) {
+    public static @Nullable String topicOf(String name) {
         String topic = textOf(name);
         return topic == null || TopicName.fault(topic) != null ? null : topic;
     }
