@@ -26,6 +26,12 @@ final class StoreDefaults {
     /** What each default costs. */
     private static final Map<String, String> EFFECTS = Map.ofEntries(
             Map.entry("MessageStore.append(Message, PublishHistory)", "subscribers get no messages from memory"),
+            Map.entry(
+                    "MessageStore.isAnnouncing(ClientId)",
+                    "messages of a publisher that moves to another gateway can overtake each other"),
+            Map.entry(
+                    "LightQueues.firstPoint()",
+                    "a session that moves reads brokers without a position from their start"),
             Map.entry("LightQueues.canDeliver()", "subscriptions are granted even if no broker can deliver"),
             Map.entry(
                     "LightQueues.currentPoint(long)",

@@ -65,6 +65,11 @@ public record StoreQueues(Store store) implements LightQueues, StoredQueues {
     }
 
     @Override
+    public StartPoint firstPoint() {
+        return StartPoint.EARLIEST;
+    }
+
+    @Override
     public StartPoint recentPoint() {
         return store.knownEnd();
     }

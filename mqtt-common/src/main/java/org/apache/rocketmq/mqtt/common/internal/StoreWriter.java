@@ -67,6 +67,12 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         return publish(message, StoreArchive.idOfKey(key), mayBeStored, permit);
     }
 
+    /** The store itself announces messages to other gateways, in the order of its logs. */
+    @Override
+    public boolean isAnnouncing(ClientId publisher) {
+        return false;
+    }
+
     private CompletionStage<Void> publish(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
         Set<QueueName> targets = queuesFor(message.topic());
         if (targets.isEmpty() && message.topic().isReply()) {
