@@ -65,6 +65,10 @@ final class ContinuityChecker {
         }
     }
 
+    synchronized int disconnects() {
+        return disconnects;
+    }
+
     synchronized int noticesDue() {
         return due.size();
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.ContinuityChecker.Notice;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
@@ -35,7 +36,7 @@ public final class StayingDevices implements AutoCloseable {
     private static final int MOST_BUSY = 50;
 
     private static final int PAYLOAD_BYTES = 256;
-    private static final int CONNECTING_AT_A_TIME = 200;
+    private static final int AT_A_TIME = 200;
     private static final int SETUP_SECONDS = 60;
     private static final int RECEIVE_MAXIMUM = 20;
     private static final int MEMBERS = 4;
@@ -98,7 +99,8 @@ public final class StayingDevices implements AutoCloseable {
         List<Flow> flows = busy ? ofBusy : ofOthers;
         int kind = flows.size();
         Connect connect = connectOf(Integer.toString(clients.size()), kind / 3);
-        String topics = "stay/" + connect.clientId() + "/";
+        // All runs have the same topics, because a broker never deletes their queues.
+        String topics = "stay/" + clients.size() + "/";
         Flow flow = new Flow(checker.deliveries.addFlow(kind % 3, true), topics + "cmd", kind % 3, publisher);
         flows.add(flow);
         StayingClient device = new Subscriber(
@@ -143,8 +145,8 @@ public final class StayingDevices implements AutoCloseable {
 
     /** Returns when all have subscribed. The watcher is last, since an attempt to connect that times out has a will. */
     public void connect() {
-        for (int i = 0; i < clients.size(); i += CONNECTING_AT_A_TIME) {
-            connect(clients.subList(i, Math.min(clients.size(), i + CONNECTING_AT_A_TIME)));
+        for (int i = 0; i < clients.size(); i += AT_A_TIME) {
+            connect(clients.subList(i, Math.min(clients.size(), i + AT_A_TIME)));
         }
         watcher.subscribe(wills() + "+");
         watcher.subscribe(OFFLINE_EVENTS);
@@ -164,12 +166,36 @@ public final class StayingDevices implements AutoCloseable {
         return clients.size() + 1;
     }
 
+    /** Sends each device a message, a few at a time: a broker creates queues much more slowly than it stores messages. */
+    public void createQueues() {
+        for (Flow flow :
+                Stream.of(ofBusy, ofGroups, ofOthers).flatMap(List::stream).toList()) {
+            if (isCrowded() && !Pacer.await(SETUP_SECONDS, () -> !isCrowded())) {
+                throw new IllegalStateException("the first messages do not arrive");
+            }
+            send(flow, System.nanoTime());
+        }
+    }
+
+    private boolean isCrowded() {
+        return offered.sum() - delivered.sum() >= AT_A_TIME;
+    }
+
+    /** So far. */
+    public int disconnects() {
+        return checker.disconnects();
+    }
+
     /** Of ten messages, five go to busy devices, four to the others and one to a group. Any thread may call it. */
     public void send(long index, long dueNanos) {
         long odd = index / 2;
         Flow flow = index % 2 == 0
                 ? pick(ofBusy, index / 2)
                 : odd % 5 == 4 ? pick(ofGroups, odd / 5) : pick(ofOthers, odd - odd / 5);
+        send(flow, dueNanos);
+    }
+
+    private void send(Flow flow, long dueNanos) {
         offered.increment();
         clients.get(flow.publisher).mqtt.publish(() -> next(flow, dueNanos), 1);
     }

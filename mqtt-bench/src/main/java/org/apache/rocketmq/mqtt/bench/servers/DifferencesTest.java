@@ -55,7 +55,7 @@ public final class DifferencesTest implements Scenario {
 
     private static void compareThroughFront(@Nullable Program given, Options options, Report report)
             throws IOException, UsageException {
-        try (FrontCluster cluster = FrontCluster.start(options, options.on("move"))) {
+        try (FrontCluster cluster = FrontCluster.start(options, List.of(), options.on("move"))) {
             cluster.scaleTo(options.number("gateways"));
             compare(Collections.nCopies(options.number("gateways"), cluster.front()), given, options, report);
             long moves = cluster.moves();

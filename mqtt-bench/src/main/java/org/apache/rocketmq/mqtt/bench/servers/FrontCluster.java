@@ -84,7 +84,8 @@ final class FrontCluster implements AutoCloseable {
     }
 
     /** Returns when the front listens. No gateway runs yet. */
-    static FrontCluster start(Options options, boolean moveAfterEachPacket) throws IOException, UsageException {
+    static FrontCluster start(Options options, List<String> brokerSettings, boolean moveAfterEachPacket)
+            throws IOException, UsageException {
         Path distribution = options.folder("distribution");
         RocketMqRelease rocketMq = RocketMqRelease.in(
                 options.givenFolder("rocketmq").orElse(distribution.resolve("lib-embedded")),
@@ -92,7 +93,9 @@ final class FrontCluster implements AutoCloseable {
         Processes processes = new Processes(options.folder("work"), "front");
         try {
             FrontCluster cluster = new FrontCluster(
-                    distribution, processes, rocketMq.start(processes).port());
+                    distribution,
+                    processes,
+                    rocketMq.start(processes, brokerSettings).port());
             cluster.common.put("MQTT_MOVE_AFTER_EACH_PACKET", Boolean.toString(moveAfterEachPacket));
             cluster.common.put("MQTT_DELIVER_FROM_MEMORY", options.get("from-memory"));
             cluster.startMember();

@@ -32,7 +32,8 @@ public final class FrontTest implements Scenario {
     @Override
     public void run(Options options, Report report) throws Exception {
         List<String> chosen = options.choices("parts", PARTS);
-        try (FrontCluster cluster = FrontCluster.start(options, false);
+        List<String> brokerSettings = List.of(options.get("broker").split(",", -1));
+        try (FrontCluster cluster = FrontCluster.start(options, brokerSettings, false);
                 MqttServers front = servers(cluster.front(), options)) {
             cluster.scaleTo(1);
             for (String part : PARTS) {

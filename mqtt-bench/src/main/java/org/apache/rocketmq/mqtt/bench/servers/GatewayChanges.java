@@ -34,6 +34,7 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         cluster.scaleTo(gateways);
         try (StayingDevices devices = new StayingDevices(front, options.number("n"), LoadClients.KEEP_ALIVE_SECONDS)) {
             devices.connect();
+            devices.createQueues();
             try (Pacer load = new Pacer(options.number("rate"), devices::send)) {
                 Pacer.sleep(options.number("warmup"));
                 devices.awaitCaughtUp(CATCH_UP_SECONDS);
@@ -52,7 +53,7 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
 
     private void measure(String part, Change change, StayingDevices devices) throws IOException {
         String name = part + ": " + change.name;
-        System.err.println(name);
+
         long moves = cluster.moves();
         StayingDevices.Step step = devices.beginStep();
         long begun = System.nanoTime();
@@ -66,7 +67,10 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         row.put("then_balanced_ms", TimeUnit.NANOSECONDS.toMillis(balanced - done));
         row.put("moves", cluster.moves() - moves);
         row.put("shares", cluster.shares().stream().map(String::valueOf).collect(Collectors.joining("/")));
+        row.put("disconnects_so_far", devices.disconnects());
         report.row("steps", row);
+        System.err.println(
+                row + ", longest pause of a busy device: " + step.ofBusy().longestMillis() + " ms");
         row(
                 "pauses",
                 Report.map("pauses", name, "of", "busy devices"),

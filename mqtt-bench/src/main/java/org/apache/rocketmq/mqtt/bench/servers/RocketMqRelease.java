@@ -43,11 +43,18 @@ record RocketMqRelease(String version, Path libraries, Path logging) implements 
 
     @Override
     public Endpoint start(Processes processes) throws IOException {
+        return start(processes, List.of());
+    }
+
+    /** @param further settings of the broker */
+    Endpoint start(Processes processes, List<String> further) throws IOException {
         List<Integer> ports = FreePorts.find(2);
         int names = ports.get(0);
         List<String> ofNames = List.of("listenPort=" + names, "bindAddress=127.0.0.1");
         start(processes, "namesrv", "NamesrvStartup", "-Xmx128m", ofNames);
-        start(processes, "broker", "BrokerStartup", BROKER_JVM, brokerSettings(names, ports.get(1)));
+        List<String> ofBroker = new ArrayList<>(brokerSettings(names, ports.get(1)));
+        ofBroker.addAll(further);
+        start(processes, "broker", "BrokerStartup", BROKER_JVM, ofBroker);
         return Endpoint.ofNameServer(names);
     }
 
