@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a {@link FrontConnection} away from this gateway, in the {@linkplain Step steps} below; {@link Arrival} continues
@@ -27,7 +28,8 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
  */
 final class Departure extends ChannelInboundHandlerAdapter {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(5);
-    private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
+    private static final Duration LONGEST_CATCH_UP = Duration.ofMillis(500);
+private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
 
     private final SessionHandler handler;
     private final Session session;
@@ -39,6 +41,9 @@ final class Departure extends ChannelInboundHandlerAdapter {
     private Step step = Step.NONE;
     private boolean isRequired;
     private boolean isWriting;
+/** Null when the front knows that the session runs here. */
+private @Nullable Future<?> confirmation;
+
     private long begunAt;
     /** Grows when a move is given up, so that its callbacks have no effect. */
     private int attempt;
@@ -75,7 +80,17 @@ final class Departure extends ChannelInboundHandlerAdapter {
         this.decoder = decoder;
     }
 
-    @Override
+    /** The front paces its moves by this answer, and finding the messages of the gap costs more than the move. */
+void confirmArrivalSoon() {
+confirmation = handler.schedule(this::confirmArrival, LONGEST_CATCH_UP);
+session.delivery.afterKnownMessages(this::confirmArrival);
+}
+
+private void confirmArrival() {
+if (confirmation != null) { confirmation.cancel(false); confirmation = null; front().resumed(); }
+}
+
+@Override
     public void channelRead(ChannelHandlerContext ctx, Object packet) {
         ctx.fireChannelRead(packet);
         if (node.settings().restarts().movesAfterEachPacket()) {
@@ -246,7 +261,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
             ownership.endParked(seal, handler.endReason);
             return;
         }
-        node.meters().left.increment();
+        confirmArrival(); node.meters().left.increment();
         delivery().leave(handover.patience());
         handler.leave();
         front().handOver(handover, decoder.takeUnread());
@@ -293,7 +308,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) {
+    public void handlerRemoved(ChannelHandlerContext ctx) { if (confirmation != null) { confirmation.cancel(false); }
         endAttempt();
     }
 

@@ -13,6 +13,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -175,7 +176,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
         open();
         session.arrive(state, ticket, routed);
-        started(ticket.input().hasPublished());
+        started(ticket.input().hasPublished()); Objects.requireNonNull(departure).confirmArrivalSoon();
     }
 
     private void open() {
