@@ -33,7 +33,7 @@ final class ListenerKeys {
     static final Key<Duration> DRAIN_WILL_DELAY = PORTS.key("drainWillDelaySeconds", "0", Syntax.seconds(0, 86_400))
             .describe(
                     "How long the will of a client waits when a stopping gateway disconnects it. A client that returns in time cancels it.");
-    static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "60", Syntax.seconds(1, 86_400))
+    static final Key<Duration> MOVE_TIMEOUT = PORTS.key("moveTimeoutSeconds", "180", Syntax.seconds(1, 86_400))
             .describe(
                     "How long a connection at a front waits for its next gateway. Then it is closed, and its will is published.");
     static final Key<Boolean> MOVE_AFTER_EACH_PACKET = PORTS.key("moveAfterEachPacket", "false", Syntax.flag())

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
@@ -15,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * event loop is balanced, the gateways are, and fronts cannot work against each other. Event loop only.
  */
 final class Balancer {
-    /** The pause of a client is this number divided by the rate at which gateways resume sessions. */
+    /** For clients that wait anyway. */
     static final int MOVES_OF_FRONT = 256;
 
-    private static final int MIN_MOVES_OF_LOOP = 8;
+    static final int MIN_MOVES_OF_LOOP = 8;
+    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(100).toNanos();
     private static final double TOLERANCE = 0.1;
     private static final int MIN_TOLERANCE = 2;
     private static final Comparator<GatewayLink> BY_SIZE = Comparator.comparingInt(GatewayLink::size);
@@ -28,12 +30,17 @@ final class Balancer {
     private final List<GatewayLink> links = new ArrayList<>();
     private final int maxMoves;
 
+    /** For clients that are still served. Their pause is this number divided by the rate at which sessions arrive. */
+    private int pacedMoves = MIN_MOVES_OF_LOOP;
+
     Balancer(int eventLoops) {
         this.maxMoves = Math.max(MIN_MOVES_OF_LOOP, MOVES_OF_FRONT / eventLoops);
     }
 
     /** The position is random, so that not all event loops prefer the same of two equal gateways. */
     void add(GatewayLink link) {
+        pacedMoves = MIN_MOVES_OF_LOOP; // a new gateway is slow at first
+
         links.add(ThreadLocalRandom.current().nextInt(links.size() + 1), link);
     }
 
@@ -60,9 +67,16 @@ final class Balancer {
             if (link.availability().isDraining()) {
                 boolean isPaced = link.availability() != Availability.STOPPING_NOW
                         && targets().findAny().isPresent();
-                link.requestMoves(maxMoves - (isPaced ? waiting + moving() : link.leaving()));
+                link.requestMoves(isPaced ? pacedMoves - waiting - moving() : maxMoves - link.leaving());
             }
         }
+    }
+
+    /** A gateway has needed this time to resume a session. */
+    void arrived(long nanos) {
+        pacedMoves = nanos < QUICK_ARRIVAL_NANOS
+                ? Math.min(maxMoves, pacedMoves + 1)
+                : Math.max(MIN_MOVES_OF_LOOP, pacedMoves - 1);
     }
 
     private int moving() {
@@ -85,7 +99,7 @@ final class Balancer {
                 .summaryStatistics();
         if (sizes.getMax() - sizes.getMin() > Math.max(MIN_TOLERANCE, TOLERANCE * sizes.getAverage())) {
             int surplus = Math.max(1, (int) (fullest.size() - sizes.getAverage()));
-            fullest.requestMoves(Math.min(surplus, maxMoves / 2 - moving()));
+            fullest.requestMoves(Math.min(surplus, pacedMoves - moving()));
         }
     }
 }

@@ -5,10 +5,9 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.LinkHandler;
@@ -27,8 +26,8 @@ final class GatewayLink extends LinkHandler {
     private final GatewayStates.Entry status;
     private final Map<Integer, ClientHandler> streams = new HashMap<>();
 
-    /** The streams whose tickets the gateway has not resumed yet. */
-    private final Set<Integer> arriving = new HashSet<>();
+    /** The streams whose tickets the gateway has not resumed yet, with the time when it got them. */
+    private final Map<Integer, Long> arriving = new HashMap<>();
 
     /** The streams that were asked to move, with the time of the request. */
     private final Map<Integer, Long> leaving = new HashMap<>();
@@ -71,15 +70,14 @@ final class GatewayLink extends LinkHandler {
         } else if (frame == LinkFrame.Signal.PAUSE) {
             client.pause();
         } else if (frame instanceof LinkFrame.Left left) {
-            boolean isTicketDeclined = arriving.contains(stream);
+            boolean isTicketDeclined = arriving.containsKey(stream);
             if (isTicketDeclined) {
                 avoidedUntil = router.loop.now() + AVOID_NANOS;
             }
             client.left(left, isTicketDeclined || left.handover().ticket().isEmpty());
             remove(stream);
-        } else if (frame == LinkFrame.Signal.RESUMED && arriving.remove(stream)) {
-            router.loop.meters().moves.increment();
-            router.proceed();
+        } else if (frame == LinkFrame.Signal.RESUMED && arriving.containsKey(stream)) {
+            router.arrived(router.loop.now() - Objects.requireNonNull(arriving.remove(stream)));
         } else if (frame == LinkFrame.Signal.STAYS) {
             leaving.remove(stream);
         } else if (frame == LinkFrame.Signal.CLOSED) {
@@ -105,7 +103,7 @@ final class GatewayLink extends LinkHandler {
         streams.put(lastStream, client);
         status.streams = streams.size();
         if (client.hasTicket()) {
-            arriving.add(lastStream);
+            arriving.put(lastStream, router.loop.now());
         }
         client.open(this, lastStream);
     }

@@ -36,6 +36,12 @@ final class Router {
         balancer.remove(link);
     }
 
+    void arrived(long nanos) {
+        loop.meters().moves.increment();
+        balancer.arrived(nanos);
+        proceed();
+    }
+
     void add(ClientHandler client) {
         loop.meters().waiting.up();
         enqueue(client);

@@ -286,9 +286,9 @@ public final class MqttServer implements AutoCloseable {
         drain();
         if (!connections.newCloseFuture().awaitUninterruptibly(remaining(deadline), TimeUnit.NANOSECONDS)) {
             closeUnanswered();
-            LastStreams.finish(connections);
         }
         if (fronts != null) {
+            LastStreams.finish(connections, fronts.streams::hurry);
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
         node.groups().close().toCompletableFuture().join();

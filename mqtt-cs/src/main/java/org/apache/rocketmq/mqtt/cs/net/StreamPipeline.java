@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets up each connection that comes through a front, and tells whether the gateway takes them. Thread-safe. */
 final class StreamPipeline implements StreamAcceptor {
-    /** For this part of the close time-out, sessions leave only as fast as other gateways resume them. */
-    private static final double TIME_FOR_PACED_MOVES = 0.6;
 
     private final NodeServices node;
     private final ConnectionLimiter limiter;
@@ -24,7 +22,7 @@ final class StreamPipeline implements StreamAcceptor {
     private final WriteBufferWaterMark waterMark;
 
     /** Null until the gateway stops. */
-    private volatile @Nullable Long pacedUntil;
+    private volatile @Nullable Availability stopping;
 
     StreamPipeline(NodeServices node, BooleanSupplier isReady, Consumer<Channel> addHandlers) {
         this.node = node;
@@ -37,14 +35,19 @@ final class StreamPipeline implements StreamAcceptor {
 
     /** Makes the fronts move all streams. */
     void stop() {
-        pacedUntil = System.nanoTime() + (long) (node.settings().closeTimeout().toNanos() * TIME_FOR_PACED_MOVES);
+        stopping = Availability.STOPPING;
+    }
+
+    /** Sessions no longer wait until other gateways can resume them. */
+    void hurry() {
+        stopping = Availability.STOPPING_NOW;
     }
 
     @Override
     public Availability availability() {
-        Long until = pacedUntil;
-        if (until != null) {
-            return System.nanoTime() - until < 0 ? Availability.STOPPING : Availability.STOPPING_NOW;
+        Availability last = stopping;
+        if (last != null) {
+            return last;
         }
         if (limiter.isDraining()) {
             return Availability.DRAINING;

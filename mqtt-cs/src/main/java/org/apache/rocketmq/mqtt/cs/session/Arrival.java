@@ -145,7 +145,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         }
         node.connectionLimiter().connected(channel);
         node.meters().arrived.increment();
-        
+
         if (node.ports().authenticator() instanceof BanRules bans && bans.isBanned(client.person())) {
             owner.end(EndRequest.DISMISSED);
         } else if (handler.session().subscriptions.all().size()

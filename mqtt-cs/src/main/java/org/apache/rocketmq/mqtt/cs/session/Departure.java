@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Departure extends ChannelInboundHandlerAdapter {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(5);
-    private static final Duration LONGEST_CATCH_UP = Duration.ofMillis(500);
-private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
+    private static final Duration LONGEST_CATCH_UP = Duration.ofSeconds(1);
+    private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
 
     private final SessionHandler handler;
     private final Session session;
@@ -41,8 +41,8 @@ private static final Duration LONGEST_IF_EASY = Duration.ofMillis(500);
     private Step step = Step.NONE;
     private boolean isRequired;
     private boolean isWriting;
-/** Null when the front knows that the session runs here. */
-private @Nullable Future<?> confirmation;
+    /** Null when the front knows that the session runs here. */
+    private @Nullable Future<?> confirmation;
 
     private long begunAt;
     /** Grows when a move is given up, so that its callbacks have no effect. */
@@ -81,16 +81,20 @@ private @Nullable Future<?> confirmation;
     }
 
     /** The front paces its moves by this answer, and finding the messages of the gap costs more than the move. */
-void confirmArrivalSoon() {
-confirmation = handler.schedule(this::confirmArrival, LONGEST_CATCH_UP);
-session.delivery.afterKnownMessages(this::confirmArrival);
-}
+    void confirmArrivalSoon() {
+        confirmation = handler.schedule(this::confirmArrival, LONGEST_CATCH_UP);
+        session.delivery.afterKnownMessages(this::confirmArrival);
+    }
 
-private void confirmArrival() {
-if (confirmation != null) { confirmation.cancel(false); confirmation = null; front().resumed(); }
-}
+    private void confirmArrival() {
+        if (confirmation != null) {
+            confirmation.cancel(false);
+            confirmation = null;
+            front().resumed();
+        }
+    }
 
-@Override
+    @Override
     public void channelRead(ChannelHandlerContext ctx, Object packet) {
         ctx.fireChannelRead(packet);
         if (node.settings().restarts().movesAfterEachPacket()) {
@@ -261,7 +265,8 @@ if (confirmation != null) { confirmation.cancel(false); confirmation = null; fro
             ownership.endParked(seal, handler.endReason);
             return;
         }
-        confirmArrival(); node.meters().left.increment();
+        confirmArrival();
+        node.meters().left.increment();
         delivery().leave(handover.patience());
         handler.leave();
         front().handOver(handover, decoder.takeUnread());
@@ -308,7 +313,10 @@ if (confirmation != null) { confirmation.cancel(false); confirmation = null; fro
     }
 
     @Override
-    public void handlerRemoved(ChannelHandlerContext ctx) { if (confirmation != null) { confirmation.cancel(false); }
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        if (confirmation != null) {
+            confirmation.cancel(false);
+        }
         endAttempt();
     }
 

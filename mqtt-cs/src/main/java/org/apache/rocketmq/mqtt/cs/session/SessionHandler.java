@@ -176,7 +176,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
         open();
         session.arrive(state, ticket, routed);
-        started(ticket.input().hasPublished()); Objects.requireNonNull(departure).confirmArrivalSoon();
+        started(ticket.input().hasPublished());
+        Objects.requireNonNull(departure).confirmArrivalSoon();
     }
 
     private void open() {

@@ -195,12 +195,11 @@ final class MovesTest extends FrontTestBase {
         until(() -> meters.gauge("mqtt_front_gateways") == 2);
 
         first.availability = Availability.STOPPING;
-        until(() -> second.tickets.get() == Balancer.MOVES_OF_FRONT);
-        assertThat(first.streams).hasSize(10);
+        until(() -> second.tickets.get() == Balancer.MIN_MOVES_OF_LOOP);
+        assertThat(first.streams).hasSize(clients.size() - Balancer.MIN_MOVES_OF_LOOP);
 
         first.availability = Availability.STOPPING_NOW;
-        until(() -> waiting() == 10);
-        assertThat(second.tickets).hasValue(Balancer.MOVES_OF_FRONT);
+        until(() -> waiting() == 10 && second.tickets.get() == Balancer.MOVES_OF_FRONT);
         assertThat(meters.gauge("mqtt_front_connections")).isEqualTo(clients.size());
     }
 
