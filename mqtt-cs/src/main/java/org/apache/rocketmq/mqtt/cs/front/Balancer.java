@@ -48,6 +48,10 @@ final class Balancer {
         links.remove(link);
     }
 
+    List<GatewayLink> links() {
+        return List.copyOf(links);
+    }
+
     /** Returns null if the client must wait. */
     @Nullable
     GatewayLink choose(boolean hasTicket) {

@@ -216,6 +216,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         link = null;
         if (!Objects.requireNonNull(transit).add(left)) {
             dropWaitingBytes();
+        } else if (isDeclined && loop.now() - deadline >= 0) {
+            giveUp(false);
         } else if (isDeclined) {
             router.addDeclined(this);
         } else {
@@ -232,7 +234,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Called regularly while the client waits for a gateway. */
     void keepWaiting(long now) {
         if (now - deadline >= 0) {
-            close(Reason.NO_GATEWAY, "no gateway has taken it in time");
+            giveUp(hasTicket());
         } else if (inputEnded && transit != null && transit.hasOnlyConnect()) {
             // its late CONNECT could take over the client's next connection
             close(Reason.NO_GATEWAY, "it has given up waiting for a gateway");
@@ -242,6 +244,16 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
                 write(answers);
             }
             updateReading();
+        }
+    }
+
+    /** @param keepsTicket so that the next gateway ends the session at once, with its will and its event */
+    private void giveUp(boolean keepsTicket) {
+        if (channel.isOpen()) {
+            abort(Reason.NO_GATEWAY, "no gateway has taken it in time");
+        }
+        if (!keepsTicket) {
+            close();
         }
     }
 

@@ -3,22 +3,24 @@ package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
@@ -127,11 +129,15 @@ public final class Front implements AutoCloseable {
     /** A line for the front and one for each gateway. Thread-safe. */
     public List<String> status() {
         String own = "connections=" + meters.connections.value() + " waiting=" + meters.waiting.value();
-        return Stream.concat(Stream.of(own), states.lines(gateways.current()).stream())
-                .toList();
+        List<String> lines = new ArrayList<>(List.of(own));
+        lines.addAll(states.lines(gateways.current()));
+        if (states.ready() < gateways.current().size() && !side.lastFailure().isEmpty()) {
+            lines.add("last failure of a link: " + LogText.of(side.lastFailure()));
+        }
+        return lines;
     }
 
-    /** Closes all clients and links, so the gateways publish the wills. Does nothing if the front is closed already. */
+    /** Closes all clients and links, within the close time-out. Does nothing if the front is closed already. */
     @Override
     public void close() {
         if (acceptor.isShuttingDown()) {
@@ -139,9 +145,18 @@ public final class Front implements AutoCloseable {
         }
         listening.close();
         gateways.close();
+        stopLinks();
         transports.close();
         acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
         routers.forEach((loop, router) -> loop.submit(router::close).syncUninterruptibly());
         workers.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    private void stopLinks() {
+        long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
+        List<ChannelFuture> ends = new ArrayList<>();
+        routers.forEach((loop, router) ->
+                ends.addAll(loop.submit(router::stop).syncUninterruptibly().getNow()));
+        ends.forEach(end -> end.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -38,6 +39,7 @@ final class GatewayLink extends LinkHandler {
     private Availability availability = Availability.NOT_READY;
     private long avoidedUntil;
     private int lastStream;
+    private boolean frontStops;
 
     GatewayLink(LinkSide side, Channel channel, Router router, GatewayStates.Entry status) {
         super(side, channel);
@@ -116,8 +118,16 @@ final class GatewayLink extends LinkHandler {
         proceed();
     }
 
+    /** The gateway closes the clients as if it stopped itself, with the delay of their wills. Returns the end of the link. */
+    ChannelFuture stop() {
+        frontStops = true;
+        output().send(LinkOutput.NO_STREAM, new LinkFrame.State(Availability.STOPPING));
+        proceed();
+        return channel.closeFuture();
+    }
+
     private void proceed() {
-        if (availability.isStopping() && streams.isEmpty()) {
+        if ((frontStops || availability.isStopping()) && streams.isEmpty()) {
             close(); // the gateway waits for this
         }
         router.proceed();
@@ -149,7 +159,7 @@ final class GatewayLink extends LinkHandler {
 
     /** A silent gateway may be dead, and the clients that it gets would be closed with its link. */
     Availability availability() {
-        return channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
+        return !frontStops && channel.isActive() && silentSeconds() < SUSPICIOUS_SILENT_SECONDS
                 ? availability
                 : Availability.NOT_READY;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import io.netty.channel.ChannelFuture;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -110,6 +111,11 @@ final class Router {
         return Stream.of(withTicket, withoutTicket, declined)
                 .flatMap(Set::stream)
                 .toList();
+    }
+
+    /** Returns the ends of the links. */
+    List<ChannelFuture> stop() {
+        return balancer.links().stream().map(GatewayLink::stop).toList();
     }
 
     void close() {

@@ -24,6 +24,7 @@ public final class LinkSide {
     private final @Nullable PeerTls tls;
     private final SecureRandom random = new SecureRandom();
     private final EventLog failures;
+    private volatile String lastFailure = "";
 
     private LinkSide(boolean isFront, LinkSecurity security, Meters meters) {
         this.isFront = isFront;
@@ -56,6 +57,13 @@ public final class LinkSide {
     }
 
     void failed(LinkFailure reason, Object remote, String detail) {
-        failures.add(reason, (isFront ? "gateway=" : "front=") + remote + " reason=" + reason + " " + detail);
+        String text = (isFront ? "gateway=" : "front=") + remote + " reason=" + reason + " " + detail;
+        lastFailure = text;
+        failures.add(reason, text);
+    }
+
+    /** Empty if no link has failed. */
+    public String lastFailure() {
+        return lastFailure;
     }
 }

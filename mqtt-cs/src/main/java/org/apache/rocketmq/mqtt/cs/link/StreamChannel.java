@@ -111,7 +111,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         fire(ChannelInputShutdownEvent.INSTANCE);
     }
 
-    private void fire(Object event) {
+    void fire(Object event) {
         if (open) {
             pipeline().fireUserEventTriggered(event);
         }

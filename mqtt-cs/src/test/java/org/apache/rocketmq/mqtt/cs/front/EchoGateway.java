@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
@@ -133,6 +134,8 @@ final class EchoGateway implements StreamAcceptor, Closeable {
                 if (closesAtInputEnd) {
                     ctx.close();
                 }
+            } else if (event == EndRequest.STOP) {
+                ctx.close();
             } else if (event instanceof MoveRequest) {
                 moveRequests.incrementAndGet();
                 if (followsRequests) {

@@ -58,6 +58,7 @@ abstract class FrontTestBase {
 
     Front front(LinkSecurity security, List<Integer> ports) {
         settings.eventLoops = 1;
+        settings.closeTimeout = Duration.ofMillis(100);
         settings.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
         List<String> gateways = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         Front front = with(new Front(new FrontSettings(settings.build(), gateways, security), meters, bufferBytes));

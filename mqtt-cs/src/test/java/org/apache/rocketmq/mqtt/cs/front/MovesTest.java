@@ -107,7 +107,7 @@ final class MovesTest extends FrontTestBase {
 
         assertThat(client.isClosed()).isTrue();
         assertThat(closed("no_gateway")).isEqualTo(1);
-        assertThat(waiting()).isZero();
+        until(() -> waiting() == 0);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -17,8 +18,10 @@ import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TestIdentity;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TlsSettings;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
@@ -174,6 +177,48 @@ final class ServerBehindFrontTest {
             draining.set(false);
 
             assertThat(client.receive(4)).isEqualTo("20020000");
+        }
+    }
+
+    @Test
+    void aStoppingFrontLetsTheGatewayTellItsClients() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest()) {
+            RawClient client;
+            try (Front front = front(server, TCP)) {
+                client = server.with(new RawClient(addressOf(front)));
+                client.send(Bytes5.connect("c", Bytes5.maximumPacketSize(20)));
+                assertThat(client.receive(5)).isEqualTo("2003000000");
+            }
+
+            assertThat(client.receive(3)).matches("e00.8b");
+        }
+    }
+
+    @Test
+    void theNextGatewayPublishesTheWillOfAClientThatHasWaitedTooLong() throws Exception {
+        ConnectSettings.Builder settings = ConnectSettings.builder();
+        settings.restarts = new RestartSettings(Duration.ZERO, Duration.ofMillis(1), false);
+        try (ServerUnderTest server = new ServerUnderTest(settings);
+                Front front = front(server, TCP)) {
+            RawClient client = server.with(new RawClient(addressOf(front)));
+            client.send(Bytes.connect(
+                    "MQTT",
+                    4,
+                    Bytes5.CLEAN_START | Bytes5.WILL | Bytes5.WILL_RETAIN,
+                    0,
+                    Bytes.text("c"),
+                    Bytes.text("t/a"),
+                    Bytes.text("gone")));
+            assertThat(client.receive(4)).isEqualTo("20020000");
+            AtomicBoolean draining = new AtomicBoolean(true);
+            server.drainWhile(draining::get);
+            assertThat(client.isClosed()).isTrue();
+
+            draining.set(false);
+
+            RawClient watcher = server.with(RawClient.connected(addressOf(front), "watcher"));
+            watcher.subscribe("t/a", 0);
+            assertThat(watcher.receive(11)).endsWith(HexFormat.of().formatHex(Bytes.utf8("gone")));
         }
     }
 }
