@@ -32,6 +32,9 @@ public final class Broker {
     /** A broker answers this many searches in much less time than their time-out. */
     private static final int MAX_OFFSET_SEARCHES = 256;
 
+    /** A busy broker answers this many pulls before they count as overdue. */
+    private static final int MAX_QUEUE_PULLS = 64;
+
     final AtomicValue<Outage> outage = new AtomicValue<>(Outage.NONE);
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
     final LogDoubts doubts = new LogDoubts();
@@ -50,6 +53,7 @@ public final class Broker {
     private final long lastRunMark;
     private final InterruptedSends interruptedSends = new InterruptedSends();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
+    private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue referenceReads = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
@@ -269,6 +273,11 @@ public final class Broker {
     /** For the searches in all queues, of which thousands start when a fleet of clients returns. */
     public RequestQueue offsetSearches() {
         return offsetSearches;
+    }
+
+    /** For the pulls from subscribed queues that the broker should answer at once. */
+    public RequestQueue queuePulls() {
+        return queuePulls;
     }
 
     /** For the messages that references name. Live deliveries need them, so they do not wait behind searches. */

@@ -44,6 +44,10 @@ public final class RequestQueue {
         return result;
     }
 
+    public boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     /** Does not call itself when a request ends at once, which would use up the stack. */
     private void startNext() {
         if (calls.getAndIncrement() > 0) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,10 @@ final class PullMonitor {
     private long unreadSinceNanos;
     private int replacedPulls;
 
-    static final class Pull {}
+    static final class Pull {
+        /** Completes when the broker has no more work with it. */
+        final CompletableFuture<Void> answered = new CompletableFuture<>();
+    }
 
     /** What the reader must do after an arrival. */
     enum Next {
@@ -40,6 +44,11 @@ final class PullMonitor {
     synchronized Pull begin() {
         current = new Pull();
         return current;
+    }
+
+    /** The next pull has waited behind others, which does not make it overdue. */
+    synchronized void waited(long nanos, long nowNanos) {
+        unreadSinceNanos += Math.min(nanos, nowNanos - unreadSinceNanos);
     }
 
     synchronized boolean isCurrent(Pull pull) {

@@ -52,6 +52,10 @@ final class SharedQueueReader implements SharedQueue {
     /** Between pulls, while subscribers get the messages from memory. */
     private static final long MEMORY_PAUSE_MILLIS = 250;
 
+    private static final int MAX_PAUSES = 20;
+    /** A broker holds a pull whose message is not indexed yet, and that must not hold up other queues. */
+    private static final long LONGEST_TURN_MILLIS = 1_000;
+
     private static final Backoff RETRIES = new Backoff(50, 1_000);
 
     private final SubscribedQueue queue;
@@ -168,17 +172,22 @@ final class SharedQueueReader implements SharedQueue {
     private void readIfIdle(long arrival, boolean urgent) {
         switch (monitor.arrived(arrival, urgent, System.nanoTime())) {
             case PULL -> step();
-            case PAUSE -> stepAfterPause();
+            case PAUSE -> stepAfterPause(1);
             case NOTHING -> planOverdueCheck();
         }
     }
 
-    private void stepAfterPause() {
-        EventLoops.after(MEMORY_PAUSE_MILLIS, this::endPause, loop, context.scheduler());
+    private void stepAfterPause(int pauses) {
+        EventLoops.after(MEMORY_PAUSE_MILLIS, () -> endPause(pauses), loop, context.scheduler());
     }
 
-    private void endPause() {
-        if (monitor.endPause(System.nanoTime())) {
+    /** At a busy broker, those readers come first whose subscribers wait. The others then need fewer pulls. */
+    private void endPause(int pauses) {
+        if (pauses < MAX_PAUSES
+                && !closed
+                && reader.queue().broker().queuePulls().hasWaiting()) {
+            stepAfterPause(pauses + 1);
+        } else if (monitor.endPause(System.nanoTime())) {
             step();
         }
     }
@@ -309,7 +318,36 @@ final class SharedQueueReader implements SharedQueue {
         }
     }
 
+    /** Takes turns with other readers: the pulls of a whole fleet would be overdue, and be repeated without end. */
     private void pull() {
+        if (holds() && !monitor.isAnyUnread()) {
+            pullNow();
+            return;
+        }
+        long askedAt = System.nanoTime();
+        reader.queue()
+                .broker()
+                .queuePulls()
+                .run(() -> {
+                    if (closed) {
+                        step();
+                        return CompletableFuture.completedStage(null);
+                    }
+                    long now = System.nanoTime();
+                    monitor.waited(now - askedAt, now);
+                    CompletableFuture<Void> answered = pullNow().answered;
+                    EventLoops.after(LONGEST_TURN_MILLIS, () -> answered.complete(null), loop, context.scheduler());
+                    return answered;
+                })
+                .exceptionally(this::pauseAfter);
+    }
+
+    /** Messages of other queues end a held pull at a bucket, and would keep all its readers going. */
+    private boolean holds() {
+        return !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
+    }
+
+    private PullMonitor.Pull pullNow() {
         context.meters().pulls.increment();
         PullMonitor.Pull mine = monitor.begin();
         planOverdueCheck();
@@ -323,6 +361,7 @@ final class SharedQueueReader implements SharedQueue {
             needsMessages = false;
             pullMessages(mine);
         }
+        return mine;
     }
 
     private void pullShared(PullMonitor.Pull mine) {
@@ -346,6 +385,7 @@ final class SharedQueueReader implements SharedQueue {
     private void confirmAnnounced(PullMonitor.Pull mine) {
         long offset = window.end();
         reader.queue().logPositions(offset, MAX_MESSAGES_PER_PULL).whenComplete((found, fault) -> {
+            mine.answered.complete(null);
             if (monitor.end(mine)) {
                 onStepDone(() -> onPositions(offset, found), fault);
             }
@@ -371,9 +411,7 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void pullMessages(PullMonitor.Pull mine) {
-        // Messages of other queues end a held pull at a bucket, and would keep all its readers going.
-        boolean holds = !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
-        long holdMillis = holds ? context.holdMillis() : 0;
+        long holdMillis = holds() ? context.holdMillis() : 0;
         long offset = window.end();
         decode(
                 mine,
@@ -390,6 +428,7 @@ final class SharedQueueReader implements SharedQueue {
             int max,
             Consumer<ReadResult> then) {
         pull.whenComplete((response, fault) -> {
+            mine.answered.complete(null);
             if (monitor.end(mine)) { // before references are read: that is no reason to replace the pull
                 CompletionStage<PullResponse> pulled = fault == null
                         ? CompletableFuture.completedStage(response)
@@ -482,7 +521,7 @@ final class SharedQueueReader implements SharedQueue {
         // Without a held pull, only a pause keeps the window until the subscribers have read it.
         boolean rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
         if (!closed && !needsMessages && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
-            stepAfterPause();
+            stepAfterPause(1);
         } else {
             step();
         }
