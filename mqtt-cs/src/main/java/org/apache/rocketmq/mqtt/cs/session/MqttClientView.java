@@ -21,7 +21,7 @@ record MqttClientView(ConnectionSlot slot, Session session) implements ClientVie
         ConnectedClient client = session.client();
         return new ConnectedClients.Connection(
                 client.id(),
-                slot.claim().epoch(),
+                slot.firstEpoch,
                 client.isStored(),
                 slot.connectedAtMillis,
                 person().address(),

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param node owner of the client; null if the claim was released, is parked or has ended
  * @param will will of a live claim, or will of an ended one that waits for its delay; null if there is none
  * @param expirySeconds how long the session is kept after the claim has ended, see {@link ClaimRequest}
+ * @param firstEpoch epoch of the CONNECT if the connection has moved since; otherwise 0
  */
 record ClaimRow(
         long epoch,
@@ -22,11 +23,14 @@ record ClaimRow(
         @Nullable String node,
         @Nullable Will will,
         long expirySeconds,
-        @Nullable Transit transit) {
+        @Nullable Transit transit, long firstEpoch) {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    boolean isLive() {
+    /** As events and the API show it. */
+long epochOfConnect() { return firstEpoch == 0 ? epoch : firstEpoch; }
+
+boolean isLive() {
         return node != null;
     }
 
@@ -99,19 +103,19 @@ record ClaimRow(
     }
 
     ClaimRow withoutWill() {
-        return new ClaimRow(epoch, clean, endedAt, node, null, expirySeconds, transit);
+        return new ClaimRow(epoch, clean, endedAt, node, null, expirySeconds, transit, firstEpoch);
     }
 
     ClaimRow with(Transit next) {
-        return new ClaimRow(epoch, clean, endedAt, node, will, expirySeconds, next);
+        return new ClaimRow(epoch, clean, endedAt, node, will, expirySeconds, next, firstEpoch);
     }
 
     ClaimRow ended(long nowMillis, long keptSeconds) {
         return new ClaimRow(
-                epoch, clean, nowMillis, null, will, keptSeconds, transit instanceof Transit.Drained ? transit : null);
+                epoch, clean, nowMillis, null, will, keptSeconds, transit instanceof Transit.Drained ? transit : null, firstEpoch);
     }
 
     ClaimRow withoutSession() {
-        return new ClaimRow(epoch, true, endedAt, node, will, ClaimRequest.LONGEST, transit);
+        return new ClaimRow(epoch, true, endedAt, node, will, ClaimRequest.LONGEST, transit, firstEpoch);
     }
 }
