@@ -166,6 +166,11 @@ public final class StayingDevices implements AutoCloseable {
         return clients.size() + 1;
     }
 
+    /** Leaves all but so many of the devices that are not busy without messages. To be called before the first message. */
+    public void limitReceivers(int most) {
+        ofOthers.subList(Math.min(most, ofOthers.size()), ofOthers.size()).clear();
+    }
+
     /** Sends each device a message, a few at a time: a broker creates queues much more slowly than it stores messages. */
     public void createQueues() {
         for (Flow flow :

@@ -34,6 +34,7 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         cluster.scaleTo(gateways);
         try (StayingDevices devices = new StayingDevices(front, options.number("n"), LoadClients.KEEP_ALIVE_SECONDS)) {
             devices.connect();
+            devices.limitReceivers(options.number("receivers"));
             devices.createQueues();
             try (Pacer load = new Pacer(options.number("rate"), devices::send)) {
                 Pacer.sleep(options.number("warmup"));

@@ -146,9 +146,13 @@ final class MoveTest {
     @Test
     void keepsTheWillAndShowsOneConnectionInEvents() {
         TestClient device = device(true);
-        device.move(next); assertThat(next.describe("device").connection().epoch()).isEqualTo(events.get(0).epoch()); device.drop();
+        device.move(next);
+        assertThat(next.describe("device").connection().epoch())
+                .isEqualTo(events.get(0).epoch());
+        device.drop();
 
-assertThat(watched()).containsExactly("gone"); assertThat(events)
+        assertThat(watched()).containsExactly("gone");
+        assertThat(events)
                 .extracting(ClientEvent::change)
                 .filteredOn(each -> !(each instanceof ClientEvent.Subscribed))
                 .hasExactlyElementsOfTypes(ClientEvent.Connected.class, ClientEvent.Disconnected.class);

@@ -23,14 +23,17 @@ record ClaimRow(
         @Nullable String node,
         @Nullable Will will,
         long expirySeconds,
-        @Nullable Transit transit, long firstEpoch) {
+        @Nullable Transit transit,
+        long firstEpoch) {
 
     private static final long NEVER = Long.MAX_VALUE;
 
     /** As events and the API show it. */
-long epochOfConnect() { return firstEpoch == 0 ? epoch : firstEpoch; }
+    long epochOfConnect() {
+        return firstEpoch == 0 ? epoch : firstEpoch;
+    }
 
-boolean isLive() {
+    boolean isLive() {
         return node != null;
     }
 
@@ -112,7 +115,14 @@ boolean isLive() {
 
     ClaimRow ended(long nowMillis, long keptSeconds) {
         return new ClaimRow(
-                epoch, clean, nowMillis, null, will, keptSeconds, transit instanceof Transit.Drained ? transit : null, firstEpoch);
+                epoch,
+                clean,
+                nowMillis,
+                null,
+                will,
+                keptSeconds,
+                transit instanceof Transit.Drained ? transit : null,
+                firstEpoch);
     }
 
     ClaimRow withoutSession() {

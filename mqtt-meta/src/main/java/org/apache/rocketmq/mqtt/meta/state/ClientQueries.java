@@ -117,6 +117,7 @@ record ClientQueries(TableStore store) {
 
     private static Answer.Client client(String id, ClaimRow row) {
         String node = row.transit() instanceof Transit.Parked parked ? parked.lastNode() : row.node();
-        return new Answer.Client(new ClientId(id), row.epochOfConnect(), !row.clean(), row.endedAt(), node, row.expirySeconds());
+        return new Answer.Client(
+                new ClientId(id), row.epochOfConnect(), !row.clean(), row.endedAt(), node, row.expirySeconds());
     }
 }

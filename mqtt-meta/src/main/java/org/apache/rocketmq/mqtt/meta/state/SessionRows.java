@@ -80,7 +80,8 @@ record SessionRows(
                         node,
                         command.will(),
                         stores ? expirySeconds : ClaimRequest.LONGEST,
-                        null, 0));
+                        null,
+                        0));
         ClaimRow held = before != null && claims.isHeld(before) ? before : null;
         String previous = held == null || node.equals(held.node()) ? null : held.node();
         long fenced = held == null ? 0 : held.epoch();
@@ -230,7 +231,14 @@ record SessionRows(
             }
         }
         return new ClaimRow(
-                row.epoch(), row.clean(), row.endedAt(), row.node(), row.will(), expirySeconds, row.transit(), row.firstEpoch());
+                row.epoch(),
+                row.clean(),
+                row.endedAt(),
+                row.node(),
+                row.will(),
+                expirySeconds,
+                row.transit(),
+                row.firstEpoch());
     }
 
     /** Ends all claims of a node like after a connection failure. */

@@ -41,8 +41,8 @@ record Table<R>(String name, Codec<R> rows) {
                     TEXT.optional(),
                     MetaCodec.WILL.optional(),
                     absent(ClaimRequest.LONGEST),
-                    absent(null), absent(0L)),
-            record(ClaimRow.class, I64, FLAG, I64, TEXT.optional(), MetaCodec.WILL_5.optional(), NUMBER, absent(null), absent(0L)),
+                    absent(null),
+                    absent(0L)),
             record(
                     ClaimRow.class,
                     I64,
@@ -51,7 +51,18 @@ record Table<R>(String name, Codec<R> rows) {
                     TEXT.optional(),
                     MetaCodec.WILL_5.optional(),
                     NUMBER,
-                    Transit.CODEC.optional(), NUMBER));
+                    absent(null),
+                    absent(0L)),
+            record(
+                    ClaimRow.class,
+                    I64,
+                    FLAG,
+                    I64,
+                    TEXT.optional(),
+                    MetaCodec.WILL_5.optional(),
+                    NUMBER,
+                    Transit.CODEC.optional(),
+                    NUMBER));
 
     /** Client to session state, for persistent and parked sessions. */
     static final Table<SessionState> SESSIONS = new Table<>("sessions", MetaCodec.STATE);

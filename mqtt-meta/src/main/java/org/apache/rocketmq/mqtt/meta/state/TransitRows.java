@@ -57,7 +57,16 @@ record TransitRows(
         Transit arrived = new Transit.Arrived(transaction.nowMillis, command.attempt());
         claims.deleteKeys(client, row);
         claims.put(
-                client, new ClaimRow(epoch, row.clean(), 0, command.node(), row.will(), row.expirySeconds(), arrived, row.epochOfConnect()));
+                client,
+                new ClaimRow(
+                        epoch,
+                        row.clean(),
+                        0,
+                        command.node(),
+                        row.will(),
+                        row.expirySeconds(),
+                        arrived,
+                        row.epochOfConnect()));
         return new Result.Claimed(new Claimed(new Claim(client, epoch), true, state, null, null, 0));
     }
 
