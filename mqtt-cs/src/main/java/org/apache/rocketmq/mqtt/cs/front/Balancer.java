@@ -19,8 +19,8 @@ final class Balancer {
     /** For clients that wait anyway. */
     static final int MOVES_OF_FRONT = 256;
 
-    static final int MIN_MOVES_OF_LOOP = 8;
-    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(100).toNanos();
+    static final int MIN_MOVES_OF_LOOP = 32;
+    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(150).toNanos();
     private static final double TOLERANCE = 0.1;
     private static final int MIN_TOLERANCE = 2;
     private static final Comparator<GatewayLink> BY_SIZE = Comparator.comparingInt(GatewayLink::size);
