@@ -64,7 +64,15 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
             SessionParking parking = (SessionParking) second.metadata.sessions();
             assertThat(all(claims.stream().map(claim -> parking.unpark(claim, SEAL))))
                     .allMatch(next -> next.state().equals(SessionState.EMPTY.after(changesOf(next.claim()))));
-assertThat(second.metadata.directory().find(claims.get(0).client()).toCompletableFuture().join().orElseThrow().entry().epoch()).isEqualTo(claims.get(0).epoch());
+            assertThat(second.metadata
+                            .clients()
+                            .find(claims.get(0).client())
+                            .toCompletableFuture()
+                            .join()
+                            .orElseThrow()
+                            .entry()
+                            .epoch())
+                    .isEqualTo(claims.get(0).epoch());
         }
     }
 

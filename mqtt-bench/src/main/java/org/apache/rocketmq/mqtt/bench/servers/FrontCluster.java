@@ -202,6 +202,10 @@ final class FrontCluster implements AutoCloseable {
         return ofFront("mqtt_front_moves_total");
     }
 
+    long slowMoves() throws IOException {
+        return ofFront("mqtt_front_slow_moves_total");
+    }
+
     private long ofFront(String metric) throws IOException {
         return MetricsPage.read(front.metrics()).count(metric);
     }

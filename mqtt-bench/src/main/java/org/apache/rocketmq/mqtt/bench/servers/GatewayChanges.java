@@ -56,6 +56,7 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         String name = part + ": " + change.name;
 
         long moves = cluster.moves();
+        long slowMoves = cluster.slowMoves();
         StayingDevices.Step step = devices.beginStep();
         long begun = System.nanoTime();
         change.action.run();
@@ -67,6 +68,7 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         Map<String, Object> row = Report.map("step", name, "took_ms", TimeUnit.NANOSECONDS.toMillis(done - begun));
         row.put("then_balanced_ms", TimeUnit.NANOSECONDS.toMillis(balanced - done));
         row.put("moves", cluster.moves() - moves);
+        row.put("of_1_s_or_more", cluster.slowMoves() - slowMoves);
         row.put("shares", cluster.shares().stream().map(String::valueOf).collect(Collectors.joining("/")));
         row.put("disconnects_so_far", devices.disconnects());
         report.row("steps", row);

@@ -48,6 +48,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Until when the client waits for a gateway. */
     private long deadline;
 
+    /** When its gateway was asked to move it; null unless that move is under way. */
+    @Nullable
+    Long movingSince;
+
     private int unwrittenBytes;
     private int unwrittenMemory;
     private boolean inputEnded;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.channel.Channel;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -23,15 +24,22 @@ final class FrontMeters {
 
     final Gauge connections;
     final Gauge waiting;
-    final Counter moves;
+    private final Counter moves;
+    private final Counter slowMoves;
     private final EventLog closed;
 
     FrontMeters(Meters meters) {
         connections = new Gauge(meters, "mqtt_front_connections");
         waiting = new Gauge(meters, "mqtt_front_waiting");
         moves = meters.counter("mqtt_front_moves");
+        slowMoves = meters.counter("mqtt_front_slow_moves");
         closed = new EventLog(LoggerFactory.getLogger(FrontMeters.class), Level.INFO, System::nanoTime)
                 .with(Reason.class, reason -> meters.counter("mqtt_front_closed", "reason", reason));
+    }
+
+    void moved(long nanos) {
+        moves.increment();
+        slowMoves.add(nanos >= TimeUnit.SECONDS.toNanos(1) ? 1 : 0);
     }
 
     void closed(Channel client, Reason reason, String detail) {

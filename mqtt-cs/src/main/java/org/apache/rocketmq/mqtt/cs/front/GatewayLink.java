@@ -79,8 +79,11 @@ final class GatewayLink extends LinkHandler {
             client.left(left, isTicketDeclined || left.handover().ticket().isEmpty());
             remove(stream);
         } else if (frame == LinkFrame.Signal.RESUMED && arriving.containsKey(stream)) {
+            router.loop.meters().moved(client.movingSince == null ? 0 : router.loop.now() - client.movingSince);
+            client.movingSince = null;
             router.arrived(router.loop.now() - Objects.requireNonNull(arriving.remove(stream)));
         } else if (frame == LinkFrame.Signal.STAYS) {
+            client.movingSince = null;
             leaving.remove(stream);
         } else if (frame == LinkFrame.Signal.CLOSED) {
             client.close();
@@ -141,8 +144,10 @@ final class GatewayLink extends LinkHandler {
         int asked = 0;
         while (asked < most && !candidates.isEmpty()) {
             int stream = candidates.remove();
-            if (streams.containsKey(stream)) {
+            ClientHandler client = streams.get(stream);
+            if (client != null) {
                 asked++;
+                client.movingSince = router.loop.now();
                 leaving.put(stream, router.loop.now());
                 output().send(
                                 stream,

@@ -38,7 +38,7 @@ final class Router {
     }
 
     void arrived(long nanos) {
-        loop.meters().moves.increment();
+
         balancer.arrived(nanos);
         proceed();
     }
