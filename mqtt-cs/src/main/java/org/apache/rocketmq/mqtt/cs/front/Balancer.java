@@ -19,8 +19,11 @@ final class Balancer {
     /** For clients that wait anyway. */
     static final int MOVES_OF_FRONT = 256;
 
-    static final int MIN_MOVES_OF_LOOP = 32;
-    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(150).toNanos();
+    static final int MIN_MOVES_OF_LOOP = 8;
+    /** The pace settles where one of nine arrivals is not quick. */
+    private static final double GROWTH = 0.125;
+
+    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(200).toNanos();
     private static final double TOLERANCE = 0.1;
     private static final int MIN_TOLERANCE = 2;
     private static final Comparator<GatewayLink> BY_SIZE = Comparator.comparingInt(GatewayLink::size);
@@ -31,7 +34,7 @@ final class Balancer {
     private final int maxMoves;
 
     /** For clients that are still served. Their pause is this number divided by the rate at which sessions arrive. */
-    private int pacedMoves = MIN_MOVES_OF_LOOP;
+    private double pacedMoves = MIN_MOVES_OF_LOOP;
 
     Balancer(int eventLoops) {
         this.maxMoves = Math.max(MIN_MOVES_OF_LOOP, MOVES_OF_FRONT / eventLoops);
@@ -71,7 +74,7 @@ final class Balancer {
             if (link.availability().isDraining()) {
                 boolean isPaced = link.availability() != Availability.STOPPING_NOW
                         && targets().findAny().isPresent();
-                link.requestMoves(isPaced ? pacedMoves - waiting - moving() : maxMoves - link.leaving());
+                link.requestMoves(isPaced ? (int) pacedMoves - waiting - moving() : maxMoves - link.leaving());
             }
         }
     }
@@ -79,7 +82,7 @@ final class Balancer {
     /** A gateway has needed this time to resume a session. */
     void arrived(long nanos) {
         pacedMoves = nanos < QUICK_ARRIVAL_NANOS
-                ? Math.min(maxMoves, pacedMoves + 1)
+                ? Math.min(maxMoves, pacedMoves + GROWTH)
                 : Math.max(MIN_MOVES_OF_LOOP, pacedMoves - 1);
     }
 
@@ -103,7 +106,7 @@ final class Balancer {
                 .summaryStatistics();
         if (sizes.getMax() - sizes.getMin() > Math.max(MIN_TOLERANCE, TOLERANCE * sizes.getAverage())) {
             int surplus = Math.max(1, (int) (fullest.size() - sizes.getAverage()));
-            fullest.requestMoves(Math.min(surplus, pacedMoves - moving()));
+            fullest.requestMoves(Math.min(surplus, (int) pacedMoves / 2 - moving()));
         }
     }
 }

@@ -5,7 +5,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -93,8 +96,7 @@ final class GatewayLink extends LinkHandler {
 
     private void change(Availability next) {
         if (next.isDraining() && !availability.isDraining()) {
-            candidates.clear();
-            candidates.addAll(streams.keySet());
+            chooseCandidates();
         }
         availability = next;
         status.set(next);
@@ -136,10 +138,18 @@ final class GatewayLink extends LinkHandler {
         router.proceed();
     }
 
+    /** In random order, because clients that have connected together are often busy together. */
+    private void chooseCandidates() {
+        List<Integer> all = new ArrayList<>(streams.keySet());
+        Collections.shuffle(all);
+        candidates.clear();
+        candidates.addAll(all);
+    }
+
     /** Asks sessions to move. Each is asked once before any is asked again, and only once in a drain. */
     void requestMoves(int most) {
         if (candidates.isEmpty() && !availability.isDraining()) {
-            candidates.addAll(streams.keySet());
+            chooseCandidates();
         }
         int asked = 0;
         while (asked < most && !candidates.isEmpty()) {
