@@ -11,5 +11,5 @@ import java.time.Duration;
  * @param movesAfterEachPacket for tests
  */
 public record RestartSettings(Duration willDelay, Duration moveTimeout, boolean movesAfterEachPacket) {
-    public static final RestartSettings DEFAULT = new RestartSettings(Duration.ZERO, Duration.ofSeconds(180), false);
+    public static final RestartSettings DEFAULT = new RestartSettings(Duration.ZERO, Duration.ofMinutes(3), false);
 }

@@ -32,9 +32,11 @@ public interface WholeGateway {
         if (rounds == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        return CompletableFuture.supplyAsync(() -> runLoop(loop, rounds - 1), task -> {
-                    Object unused = loop.schedule(task, 0, TimeUnit.SECONDS);
-                })
-                .thenCompose(rest -> rest);
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Runnable next = () -> {
+            Object unused = runLoop(loop, rounds - 1).thenAccept(done::complete);
+        };
+        Object unused = loop.schedule(next, 0, TimeUnit.SECONDS);
+        return done;
     }
 }

@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.bench.load.StayingDevices;
  */
 final class PlannedFaults {
 
-    static final int MESSAGES_PER_SECOND = 40;
+    static final int MESSAGES_PER_SECOND = 20;
 
     private static final int DEVICES = 24;
     private static final int QUIET_SECONDS = 15;

@@ -2,11 +2,10 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.time.Duration;
-import java.util.Arrays;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.apache.rocketmq.mqtt.cs.codec.PingFilter;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
 import org.apache.rocketmq.mqtt.cs.link.UnreadBytes;
@@ -15,8 +14,7 @@ import org.apache.rocketmq.mqtt.cs.link.UnreadBytes;
 final class Transit {
     private static final int MAX_BYTES = 256 << 10;
     private static final int MAX_BYTES_IF_SCARCE = 1 << 10;
-    private static final int PINGRESP = 0xD000;
-    private static final long SHORT_MOVE_NANOS = Duration.ofMillis(300).toNanos();
+
     private static final Handover NEW_CONNECTION = new Handover(Payload.EMPTY, Duration.ZERO);
 
     final UnreadBytes unread;
@@ -52,16 +50,12 @@ final class Transit {
         return unread.size() < (budget.isScarce() ? MAX_BYTES_IF_SCARCE : MAX_BYTES);
     }
 
-    /** In a short move the next gateway answers, so that PINGRESP keeps its order with other answers. */
     boolean answersPings(long nanosLeft) {
-        return hasTicket() && handover.patience().toNanos() - nanosLeft > SHORT_MOVE_NANOS;
+        return hasTicket() && handover.patience().toNanos() - nanosLeft > PingFilter.SHORT_MOVE.toNanos();
     }
 
-    /** Removes each PINGREQ, and returns the answers [MQTT-3.12.4-1]. They need no release. */
     ByteBuf answerPings() {
-        int[] answers = new int[pings.removeFrom(unread.peek())];
-        Arrays.fill(answers, PINGRESP);
-        return Unpooled.copyShort(answers);
+        return pings.answer(unread.peek());
     }
 
     void release() {

@@ -367,4 +367,25 @@ final class MoveTest {
                 .containsExactly(700L, 700L);
         assertThat(fakes.metadata.release(stored.claim(), List.of())).isCompleted();
     }
+
+    @Test
+    void bothGatewaysAnswerPingsInASlowMove() {
+        TestClient device = device(true);
+        fakes.releases.shut();
+        device.fire(MoveRequest.REQUIRED);
+        device.send(publish("up/a", "1"), pingReq(), publish("up/a", "2"));
+        old.pass(Duration.ofSeconds(1));
+        assertThat(device.received()).containsExactly("PINGRESP");
+
+        fakes.releases.open();
+        fakes.claims.shut();
+        device.arriveAt(next);
+        device.send(pingReq());
+        next.pass(Duration.ofSeconds(1));
+        assertThat(device.received()).containsExactly("PINGRESP");
+
+        fakes.claims.open();
+        assertThat(watched()).containsExactly("1", "2");
+        assertThat(device.received()).isEmpty();
+    }
 }

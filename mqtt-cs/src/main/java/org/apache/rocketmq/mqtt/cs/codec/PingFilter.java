@@ -1,23 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.front;
+package org.apache.rocketmq.mqtt.cs.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.time.Duration;
+import java.util.Arrays;
 
-/** Removes PINGREQ from the bytes of a waiting client. This is all the MQTT that the front knows. */
-final class PingFilter {
+/** Answers PINGREQ among the waiting bytes of a moving client. This is all the MQTT that the front knows. */
+public final class PingFilter {
+
+    /** In a shorter move the next gateway answers, so that PINGRESP keeps its order with other answers. */
+    public static final Duration SHORT_MOVE = Duration.ofMillis(300);
 
     private static final int PINGREQ = 0xC000;
+    private static final int PINGRESP = 0xD000;
     private static final int MAX_LENGTH_BYTES = 4;
 
     /** The bytes before this index are complete packets of other types. */
     private int checked;
 
     /**
+     * Removes each PINGREQ.
+     *
      * @param packets begins with a packet, and only grows between calls
-     * @return how many were removed
+     * @return the answers [MQTT-3.12.4-1], which need no release
      */
-    int removeFrom(ByteBuf packets) {
+    public ByteBuf answer(ByteBuf packets) {
+        int[] answers = new int[removeFrom(packets)];
+        Arrays.fill(answers, PINGRESP);
+        return Unpooled.copyShort(answers);
+    }
+
+    private int removeFrom(ByteBuf packets) {
         int next = checked;
         for (int size = sizeAt(packets, next); size > 0; size = sizeAt(packets, next)) {
             if (packets.getUnsignedShort(next) != PINGREQ) {
@@ -39,7 +54,7 @@ final class PingFilter {
     }
 
     /** Returns 0 if the packet is incomplete or malformed; the next gateway deals with it. */
-    static int sizeAt(ByteBuf packets, int start) {
+    public static int sizeAt(ByteBuf packets, int start) {
         int available = packets.writerIndex() - start;
         int length = 0;
         for (int i = 1; i <= MAX_LENGTH_BYTES && i < available; i++) {
