@@ -30,7 +30,8 @@ final class LinkSecurityTest extends FrontTestBase {
         until(() -> failures(meters, "secret") > 0 && failures(gateway.meters, "secret") > 0);
         assertThat(front.readyGateways()).isZero();
         assertThat(front.status())
-                .containsExactly(
+                .anyMatch(line -> line.endsWith("it has another frontSecret"))
+                .startsWith(
                         "connections=0 waiting=0",
                         "gateway=127.0.0.1:" + gateway.address.getPort() + " state=unreachable connections=0");
     }

@@ -111,6 +111,22 @@ final class SharedQueueReaderTest {
     }
 
     @Test
+    void waitsWithItsPullWhileTheBrokerIsBusyWithOthers() {
+        CompletableFuture<Void> others = new CompletableFuture<>();
+        while (!broker.queuePulls().hasWaiting()) {
+            var unused = broker.queuePulls().run(() -> others);
+        }
+        queue = List.of(100L);
+
+        reader.checkFrom(new QueueWindow.Start(0, 0, calls.logGeneration()));
+        assertThat(meters.count("mqtt_pulls", "kind", "tail")).isZero();
+
+        others.complete(null);
+        await().atMost(20, SECONDS).until(() -> reader.window().end() == 1);
+        assertThat(meters.count("mqtt_pulls", "kind", "tail")).isPositive();
+    }
+
+    @Test
     void whenIdleReadsAllMessagesOfABrokerWithANewDisk() throws Exception {
         cluster.listen(restartingTheReader());
         holds = false;
