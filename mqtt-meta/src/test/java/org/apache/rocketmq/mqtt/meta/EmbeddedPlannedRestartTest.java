@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.WithdrawableClaims;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -74,6 +75,27 @@ final class EmbeddedPlannedRestartTest extends PlannedRestartContract {
                             .epoch())
                     .isEqualTo(claims.get(0).epoch());
         }
+    }
+
+    @Test
+    void aWaitingClaimThatIsGivenUpTakesNothingOver() throws Exception {
+        SessionStore sessions = embedded.get().metadata.sessions();
+        SessionParking parking = (SessionParking) sessions;
+        ClientId client = new ClientId("impatient");
+        Claim parked =
+                sessions.claim(client, true, null).toCompletableFuture().join().claim();
+        parking.park(parked, List.of(), SEAL, Duration.ofHours(1))
+                .toCompletableFuture()
+                .join();
+
+        CompletionStage<Claimed> givenUp = ((WithdrawableClaims) sessions)
+                .claim(new SessionStore.ClaimRequest(client, true, 0, null, Map.of()), () -> false);
+
+        assertThat(givenUp)
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withMessageContaining("given up");
+        assertThat(parking.unpark(parked, SEAL)).succeedsWithin(Duration.ofSeconds(30));
     }
 
     private static List<SessionChange> changesOf(Claim claim) {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.WithdrawableClaims;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -60,7 +61,8 @@ public final class SessionOwnership {
 
     private @Nullable DrainedWill drainedWill;
     private boolean isStored;
-    private boolean ended;
+    /** A claim that waits reads it on any thread. */
+    private volatile boolean ended;
 
     /** @param expirySeconds as in {@link SessionStore.ClaimRequest} */
     public SessionOwnership(
@@ -96,13 +98,16 @@ public final class SessionOwnership {
      */
     public void acquire(Consumer<@Nullable Owned> onDone, Consumer<Throwable> onFailure) {
         LightQueues queues = node.ports().queues();
+        ClaimRequest request = new ClaimRequest(
+                client,
+                cleanStart,
+                expirySeconds,
+                will,
+                expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()));
         claim(
-                () -> sessions.claim(new ClaimRequest(
-                        client,
-                        cleanStart,
-                        expirySeconds,
-                        will,
-                        expirySeconds == 0 ? Map.of() : Map.of(queues.peerQueueOf(client), queues.recentPoint()))),
+                () -> sessions instanceof WithdrawableClaims store
+                        ? store.claim(request, () -> !ended)
+                        : sessions.claim(request),
                 onDone,
                 onFailure);
     }

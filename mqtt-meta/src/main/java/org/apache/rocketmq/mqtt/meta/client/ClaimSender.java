@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -35,31 +36,35 @@ final class ClaimSender {
     }
 
     /** The result is never {@link Result.Moving}. */
-    CompletionStage<Outcome> claim(Command.ClaimSession command) {
+    CompletionStage<Outcome> claim(Command.ClaimSession command, BooleanSupplier isWanted) {
         if (waiting.containsKey(command.client())) {
-            return afterMove(command);
+            return afterMove(command, isWanted);
         }
         return meta.send(command)
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
-                        ? afterMove(command)
+                        ? afterMove(command, isWanted)
                         : CompletableFuture.completedStage(outcome));
     }
 
-    private CompletionStage<Outcome> afterMove(Command.ClaimSession command) {
+    private CompletionStage<Outcome> afterMove(Command.ClaimSession command, BooleanSupplier isWanted) {
         MoveWait wait = new MoveWait(scheduler);
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletionStage<?> before = waiting.put(command.client(), done);
         CompletionStage<?> start = before == null ? wait.pause() : before;
-        return start.thenCompose(over -> repeat(command, wait)).whenComplete((outcome, fault) -> {
+        return start.thenCompose(over -> repeat(command, wait, isWanted)).whenComplete((outcome, fault) -> {
             waiting.remove(command.client(), done);
             done.complete(null);
         });
     }
 
-    private CompletionStage<Outcome> repeat(Command.ClaimSession command, MoveWait wait) {
+    private CompletionStage<Outcome> repeat(Command.ClaimSession command, MoveWait wait, BooleanSupplier isWanted) {
+        if (!isWanted.getAsBoolean()) {
+            return CompletableFuture.failedStage(
+                    new GatewayException(Category.RETRY, command.client() + " has given up its claim"));
+        }
         return meta.send(wait.isOver() ? new Command.OvertakeSession(command) : command)
                 .thenCompose(outcome -> outcome.result() instanceof Result.Moving
-                        ? wait.pause().thenCompose(over -> repeat(command, wait))
+                        ? wait.pause().thenCompose(over -> repeat(command, wait, isWanted))
                         : CompletableFuture.completedStage(outcome));
     }
 

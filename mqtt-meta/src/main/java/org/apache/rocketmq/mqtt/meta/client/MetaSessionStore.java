@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.WithdrawableClaims;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -37,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
-final class MetaSessionStore implements SessionStore, SessionParking, DrainedWills, OperatorClaims {
+final class MetaSessionStore implements SessionStore, SessionParking, DrainedWills, OperatorClaims, WithdrawableClaims {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
@@ -80,7 +82,12 @@ final class MetaSessionStore implements SessionStore, SessionParking, DrainedWil
 
     @Override
     public CompletionStage<Claimed> claim(ClaimRequest request) {
-        return claimed(request.client(), claims.claim(commandOf(request)));
+        return claim(request, () -> true);
+    }
+
+    @Override
+    public CompletionStage<Claimed> claim(ClaimRequest request, BooleanSupplier isWanted) {
+        return claimed(request.client(), claims.claim(commandOf(request), isWanted));
     }
 
     @Override
