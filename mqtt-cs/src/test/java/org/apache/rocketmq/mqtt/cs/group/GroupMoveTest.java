@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.ProtocolOptions;
+import org.apache.rocketmq.mqtt.cs.RestartSettings;
 import org.apache.rocketmq.mqtt.cs.TestClient;
 import org.apache.rocketmq.mqtt.cs.TestGateway;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +38,7 @@ final class GroupMoveTest {
         settings.protocol = new ProtocolOptions(ProtocolOptions.AliasOffer.AUTO, true, false, false, 64);
         settings.sharedGroupExpiry = Duration.ZERO;
         settings.maxInflight = WINDOW;
+        settings.restarts = new RestartSettings(Duration.ZERO, Duration.ofSeconds(PATIENCE_SECONDS), false);
     });
     private final TestGateway here = gateways.here;
     private final TestGateway there = gateways.there;
