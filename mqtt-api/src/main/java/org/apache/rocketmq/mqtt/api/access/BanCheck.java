@@ -3,10 +3,10 @@ package org.apache.rocketmq.mqtt.api.access;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.BanRules;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
-import org.apache.rocketmq.mqtt.common.port.internal.BanRules;
 import org.jspecify.annotations.Nullable;
 
 /**

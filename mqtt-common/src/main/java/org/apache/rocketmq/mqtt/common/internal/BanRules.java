@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.port.internal;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 
