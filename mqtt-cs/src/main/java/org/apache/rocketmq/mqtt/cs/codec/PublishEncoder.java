@@ -55,6 +55,16 @@ public final class PublishEncoder {
         this.maxAliases = Math.min(topicAliasMaximum, MAX_ALIASES);
     }
 
+    /** The aliases that the client knows, by topic. */
+    public Map<String, Integer> aliases() {
+        return Map.copyOf(aliases);
+    }
+
+    /** Continues with the {@link #aliases} of the connection's last gateway. */
+    public void restore(Map<String, Integer> known) {
+        aliases.putAll(known);
+    }
+
     /** Whether the client accepts a packet of this size. If not, the message counts as delivered [MQTT5-3.1.2-25]. */
     public boolean accepts(Message message, Qos qos, List<Integer> identifiers) {
         return accepts(message, qos, identifiers, 0);

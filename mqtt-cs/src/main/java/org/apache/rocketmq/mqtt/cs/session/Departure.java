@@ -257,7 +257,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
                         .filter(each -> each.delivery != null)
                         .map(each -> each.filter)
                         .toList(),
-                delivery().memory());
+                delivery().memory(),
+                handler.sentAliases());
     }
 
     private void parked(FrontConnection.Handover handover, Payload seal) {

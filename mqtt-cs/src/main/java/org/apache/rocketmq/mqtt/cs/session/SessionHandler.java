@@ -13,6 +13,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -72,6 +73,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     /** Largest packet that the client accepts. */
     private final long maxPacketSize;
+    /** Null for MQTT 3.x. */
+    private final @Nullable PublishEncoder encoder;
 
     private final PendingRequests requests;
     private final Session session;
@@ -125,6 +128,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.inbound = inbound;
         this.ownership = ownership;
         this.maxPacketSize = client.requested().maxPacketSize();
+        this.encoder = client.dialect().isMqtt5()
+                ? new PublishEncoder(maxPacketSize, (int) client.requested().number(Property.TOPIC_ALIAS_MAXIMUM, 0))
+                : null;
         this.requests = new PendingRequests(
                 inbound,
                 loop.pendingRequests(),
@@ -149,13 +155,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
-        MqttOutlet outlet = new MqttOutlet(
-                channel,
-                loop.frames(),
-                client.dialect().isMqtt5()
-                        ? new PublishEncoder(maxPacketSize, (int) requested.number(Property.TOPIC_ALIAS_MAXIMUM, 0))
-                        : null,
-                client.dialect().isBridge());
+        MqttOutlet outlet =
+                new MqttOutlet(channel, loop.frames(), encoder, client.dialect().isBridge());
         int receiveMaximum = (int) requested.number(
                 Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
         Receiver receiver = outlet.receiver(client.id(), node.settings(), receiveMaximum);
@@ -175,6 +176,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     /** Instead of {@link #start}, for a connection that has moved here. */
     void arrive(SessionState state, Ticket ticket, Set<TopicFilter> routed) {
         open();
+        if (encoder != null) {
+            encoder.restore(ticket.sentAliases());
+        }
         session.arrive(state, ticket, routed);
         started(ticket.input().hasPublished());
         Objects.requireNonNull(departure).confirmArrivalSoon();
@@ -231,6 +235,10 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
     Ticket.Login login() {
         return Ticket.Login.of(client, credentialsUntil);
+    }
+
+    Map<String, Integer> sentAliases() {
+        return encoder == null ? Map.of() : encoder.aliases();
     }
 
     boolean hasPublished() {

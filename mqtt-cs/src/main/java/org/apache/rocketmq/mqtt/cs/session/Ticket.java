@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nonce random, because all else could be guessed
  * @param routes filters that lose their routes when a clean session is no longer parked
+ * @param sentAliases topic aliases that gateways have chosen
  */
 record Ticket(
         Payload nonce,
@@ -36,7 +37,8 @@ record Ticket(
         Events events,
         Input input,
         List<TopicFilter> routes,
-        DeliveryMemory delivery) {
+        DeliveryMemory delivery,
+        Map<String, Integer> sentAliases) {
     /** Fronts keep no larger ones. */
     static final int MAX_BYTES = 4 << 20;
 
@@ -75,7 +77,8 @@ record Ticket(
                     Codec.U16.list(),
                     Codec.FLAG),
             PeerCodecs.FILTER.list(),
-            DeliveryMemory.CODEC);
+            DeliveryMemory.CODEC,
+            Codec.map(Codec.TEXT, Codec.U16));
 
     private static final Codec<Ticket> CODEC = Codec.versions("ticket", List.of(VERSION_1));
 

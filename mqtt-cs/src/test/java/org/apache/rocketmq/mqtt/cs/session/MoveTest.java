@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.cs.Bytes5;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DenyingAuthorizer;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -387,5 +388,18 @@ final class MoveTest {
         fakes.claims.open();
         assertThat(watched()).containsExactly("1", "2");
         assertThat(device.received()).isEmpty();
+    }
+
+    @Test
+    void keepsTheTopicAliasesThatTheClientKnows() {
+        TestClient device = old.openAtFront();
+        device.send(Bytes5.connect("device", Bytes5.topicAliasMaximum(1)), Bytes5.subscribe(1, "down", 0));
+        old.store("down", "a", 0);
+        device.move(next);
+        device.ignore();
+
+        next.store("down", "b", 0);
+
+        assertThat(device.receivedBytes()).as("no topic, alias 1").isEqualTo("300700000323000162");
     }
 }

@@ -26,7 +26,7 @@ final class TicketTest {
                     + "01fffffffffffffffe020000000000000001fffffffffffffffe0000000000000001fffffffffffffffe010000"
                     + "000000000001fffffffffffffffe0101710b010100000003612f230103612f620c010103612f620d0103612f62"
                     + "0e0100000003612f23000000000000000f01001001710162000000000000000300000000000000040101710162"
-                    + "00000000000000030000000000000004010200110000120100000003612f620000000001000000";
+                    + "00000000000000030000000000000004010200110000120100000003612f6200000000010000000101730001";
 
     private final Ticket ticket = new Ticket(
             Payload.ofUtf8("nonce"),
@@ -42,7 +42,8 @@ final class TicketTest {
             new Ticket.Events(19, 23, 24),
             new Ticket.Input(Map.of(1, new TopicName("t")), List.of(25), true),
             List.of(new TopicFilter("f")),
-            FullMemory.create());
+            FullMemory.create(),
+            Map.of("s", 1));
 
     @Test
     void writesVersion1() {
