@@ -33,7 +33,8 @@ public interface SessionParking {
 
     /**
      * Continues a parked claim on this node, with a new epoch, and with the will and the expiry that it had. The result
-     * has the state of a clean session too, which is then deleted: the caller must have added the routes of its filters.
+     * has the state of a clean session too, which is then deleted: the caller must have asked for the routes of its
+     * filters. It need not wait for them.
      *
      * <p>Fails with REFUSED unless the claim is parked with this seal, so it succeeds once. After a failure with RETRY the
      * claim is still parked, or it ends like that of a broken connection.

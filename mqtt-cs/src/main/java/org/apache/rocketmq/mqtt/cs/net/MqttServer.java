@@ -51,6 +51,7 @@ import org.apache.rocketmq.mqtt.cs.group.GroupStatus;
 import org.apache.rocketmq.mqtt.cs.group.QueueOperations;
 import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
+import org.apache.rocketmq.mqtt.cs.session.Arrival;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
@@ -178,6 +179,7 @@ public final class MqttServer implements AutoCloseable {
             ListenerPipeline.addMqtt(stream, Objects.requireNonNull(loops.get(stream.eventLoop())), connectMeters);
         });
         try {
+            Arrival.prepare();
             fronts = new Fronts(new LinkAcceptor(security, streams, started.workers.group(), ports.meters()), streams);
             return fronts.links.bind(address, started.acceptor);
         } catch (GatewayException e) {

@@ -7,9 +7,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.time.DateTimeException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.BanRules;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -55,6 +57,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     private final Set<Object> requests = new LinkedHashSet<>(0);
 
     private @Nullable SessionOwnership ownership;
+    private SessionOwnership.@Nullable Owned unparked;
     private boolean isDone;
 
     /** @param channel a {@link FrontConnection} */
@@ -65,6 +68,11 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         this.decoder = decoder;
         this.handover = handover;
         this.owner = new ChannelOwner(channel);
+    }
+
+    /** Builds the codecs of tickets, which would otherwise hold up the event loops during the first moves. */
+    public static void prepare() {
+        Payload unused = Ticket.sealOf(Ticket.newNonce());
     }
 
     @Override
@@ -84,24 +92,23 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
         String client = ticket.claim().client().value();
         if (!node.canMoveSessions() || !node.ports().nodes().isLeaseSure()) {
             decline(client, "the metadata is not available");
-        } else if (ticket.routes().isEmpty()) {
-            unpark(ticket);
-        } else {
-            for (TopicFilter filter : ticket.routes()) {
-                PortCall.call(
-                        owner,
-                        () -> node.ports().routes().add(filter),
-                        added -> routeAdded(filter, ticket),
-                        fault -> decline(client, GatewayException.plainText(fault)));
-            }
+            return;
         }
+        for (TopicFilter filter : ticket.routes()) {
+            PortCall.call(
+                    owner,
+                    () -> node.ports().routes().add(filter),
+                    added -> routeAdded(filter, ticket),
+                    fault -> decline(client, GatewayException.plainText(fault)));
+        }
+        unpark(ticket); // the metadata keeps the order, and the client waits for it once
     }
 
     private void routeAdded(TopicFilter filter, Ticket ticket) {
         if (isDone || !routed.add(filter)) {
             node.ports().routes().remove(filter);
-        } else if (routed.size() == ticket.routes().size()) {
-            unpark(ticket);
+        } else {
+            acceptIfComplete(ticket);
         }
     }
 
@@ -120,7 +127,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
                     if (owned == null) {
                         refuse(ticket);
                     } else {
-                        accept(ticket, requested, owned);
+                        unparked = owned;
+                        acceptIfComplete(ticket);
                     }
                 },
                 fault -> {
@@ -130,6 +138,12 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
                         decline(client.value(), GatewayException.plainText(fault));
                     }
                 });
+    }
+
+    private void acceptIfComplete(Ticket ticket) {
+        if (!isDone && unparked != null && routed.size() == ticket.routes().size()) {
+            accept(ticket, Objects.requireNonNull(ownership), unparked);
+        }
     }
 
     private void accept(Ticket ticket, SessionOwnership acquired, SessionOwnership.Owned owned) {
@@ -188,6 +202,9 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void refuse(Ticket ticket) {
+        if (isDone) {
+            return;
+        }
         finish();
         node.meters().notMoved(ticket.claim().client().value(), "it has connected again, or its ticket is not valid");
         Dialect dialect = ticket.login().dialect();

@@ -229,6 +229,48 @@ final class MoveTest {
     }
 
     @Test
+    void aCleanSessionContinuesOnlyWithItsRoutes() {
+        TestClient device = device(true);
+        fakes.routeAdds.shut();
+        device.move(next);
+        device.send(pingReq());
+        assertThat(device.received()).isEmpty();
+
+        fakes.routeAdds.open();
+        next.run();
+
+        assertThat(device.received()).containsExactly("PINGRESP");
+    }
+
+    @Test
+    void givesTheTicketBackIfRoutesAreRefusedAtOnce() {
+        TestClient device = device(true);
+        fakes.routeAdds.breakDown();
+        device.move(next);
+        next.store("down", "a", 0);
+        fakes.routeAdds.repair();
+
+        device.arriveAt(next);
+
+        assertThat(device.payloads()).containsExactly("a");
+    }
+
+    @Test
+    void aCleanSessionThatLosesItsRoutesEndsWithItsWill() {
+        TestClient device = device(true);
+        fakes.routeAdds.shut();
+        device.move(next);
+        fakes.routeAdds.fail(0);
+        fakes.routeAdds.open();
+        next.run();
+
+        device.arriveAt(next);
+
+        assertThat(device.isOpen()).isFalse();
+        assertThat(watched()).containsExactly("gone");
+    }
+
+    @Test
     void aConnectionThatBreaksWhileItIsParkedHasItsWillAtOnce() {
         TestClient device = device(true);
         fakes.releases.shut();
