@@ -60,9 +60,12 @@ final class GatewayStates {
 
     private synchronized void change(String gateway, Consumer<Map<Entry, Availability>> change) {
         String before = stateOf(gateway);
+        boolean wasStopping = linksOf(gateway).values().stream().anyMatch(Availability::isStopping);
         change.accept(byGateway.computeIfAbsent(gateway, absent -> new HashMap<>()));
         byGateway.values().removeIf(Map::isEmpty);
-        if (!stateOf(gateway).equals(before)) {
+        // one link can end before the others have heard of the stop
+        boolean isStale = wasStopping && linksOf(gateway).containsValue(Availability.READY);
+        if (!isStale && !stateOf(gateway).equals(before)) {
             LOG.info("gateway={} state={}", gateway, stateOf(gateway));
         }
     }
