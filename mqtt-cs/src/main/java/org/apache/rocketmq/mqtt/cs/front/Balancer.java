@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
@@ -19,11 +18,6 @@ final class Balancer {
     /** For clients that wait anyway. */
     static final int MOVES_OF_FRONT = 256;
 
-    static final int MIN_MOVES_OF_LOOP = 8;
-    /** The pace settles where one of nine arrivals is not quick. */
-    private static final double GROWTH = 0.125;
-
-    private static final long QUICK_ARRIVAL_NANOS = Duration.ofMillis(200).toNanos();
     private static final double TOLERANCE = 0.1;
     private static final int MIN_TOLERANCE = 2;
     private static final Comparator<GatewayLink> BY_SIZE = Comparator.comparingInt(GatewayLink::size);
@@ -32,18 +26,16 @@ final class Balancer {
 
     private final List<GatewayLink> links = new ArrayList<>();
     private final int maxMoves;
-
-    /** For clients that are still served. Their pause is this number divided by the rate at which sessions arrive. */
-    private double pacedMoves = MIN_MOVES_OF_LOOP;
+    private final MovePace pace;
 
     Balancer(int eventLoops) {
-        this.maxMoves = Math.max(MIN_MOVES_OF_LOOP, MOVES_OF_FRONT / eventLoops);
+        this.maxMoves = Math.max(MovePace.FEWEST, MOVES_OF_FRONT / eventLoops);
+        this.pace = new MovePace(maxMoves);
     }
 
     /** The position is random, so that not all event loops prefer the same of two equal gateways. */
     void add(GatewayLink link) {
-        pacedMoves = MIN_MOVES_OF_LOOP; // a new gateway is slow at first
-
+        pace.restart(); // a new gateway is slow at first
         links.add(ThreadLocalRandom.current().nextInt(links.size() + 1), link);
     }
 
@@ -74,16 +66,14 @@ final class Balancer {
             if (link.availability().isDraining()) {
                 boolean isPaced = link.availability() != Availability.STOPPING_NOW
                         && targets().findAny().isPresent();
-                link.requestMoves(isPaced ? (int) pacedMoves - waiting - moving() : maxMoves - link.leaving());
+                link.requestMoves(isPaced ? pace.moves() - waiting - moving() : maxMoves - link.leaving());
             }
         }
     }
 
     /** A gateway has needed this time to resume a session. */
     void arrived(long nanos) {
-        pacedMoves = nanos < QUICK_ARRIVAL_NANOS
-                ? Math.min(maxMoves, pacedMoves + GROWTH)
-                : Math.max(MIN_MOVES_OF_LOOP, pacedMoves - 1);
+        pace.arrived(nanos);
     }
 
     private int moving() {
@@ -96,8 +86,9 @@ final class Balancer {
 
     /** Moves a batch from the fullest gateway. That keeps at least the average, so no stream has to move back. */
     void rebalance() {
-        GatewayLink fullest = targets().max(BY_SIZE).orElse(null);
-        if (fullest == null || links.stream().anyMatch(link -> link.leaving() > 0)) {
+        GatewayLink fullest =
+                targets().max(Comparator.comparingInt(GatewayLink::staying)).orElse(null);
+        if (fullest == null) {
             return;
         }
         IntSummaryStatistics sizes = targets()
@@ -105,8 +96,8 @@ final class Balancer {
                 .mapToInt(GatewayLink::size)
                 .summaryStatistics();
         if (sizes.getMax() - sizes.getMin() > Math.max(MIN_TOLERANCE, TOLERANCE * sizes.getAverage())) {
-            int surplus = Math.max(1, (int) (fullest.size() - sizes.getAverage()));
-            fullest.requestMoves(Math.min(surplus, (int) pacedMoves / 2 - moving()));
+            int surplus = Math.max(moving() == 0 ? 1 : 0, (int) (fullest.staying() - sizes.getAverage()));
+            fullest.requestMoves(Math.min(surplus, pace.moves() - moving()));
         }
     }
 }

@@ -188,6 +188,10 @@ final class GatewayLink extends LinkHandler {
         return streams.size();
     }
 
+    int staying() {
+        return streams.size() - leaving.size();
+    }
+
     int arriving() {
         return arriving.size();
     }

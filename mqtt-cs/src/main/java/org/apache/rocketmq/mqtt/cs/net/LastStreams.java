@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.channel.group.ChannelGroup;
+import java.util.function.IntSupplier;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +13,9 @@ final class LastStreams {
     private static final Logger LOG = LoggerFactory.getLogger(LastStreams.class);
 
     private static final long ROUND_MILLIS = 2_000;
-    private static final int MAX_ROUNDS = 8;
+    private static final int ROUNDS = 16;
+    /** Kept for a hurry, in case the pace drops. */
+    private static final int SPARE_ROUNDS = 3;
 
     /** For the delay of a will and the last acknowledgements. */
     private static final long CLOSE_MILLIS = 3_000;
@@ -20,15 +23,11 @@ final class LastStreams {
     private LastStreams() {}
 
     /**
-     * Blocks while they keep leaving, first at the pace of the other gateways and then in a hurry. Closes the rest as a
-     * gateway without a front does.
+     * Blocks while they keep leaving, at the pace of the other gateways, or in a hurry if that is too slow. Closes the
+     * rest as a gateway without a front does.
      */
     static void finish(ChannelGroup streams, Runnable hurry) {
-        if (haveLeft(streams)) {
-            return;
-        }
-        hurry.run();
-        if (haveLeft(streams)) {
+        if (haveLeft(streams.size(), () -> remainingAfterRound(streams), hurry)) {
             return;
         }
         LOG.warn("{} connections of fronts have not moved within closeTimeoutMs, closing them", streams.size());
@@ -37,14 +36,27 @@ final class LastStreams {
         streams.close().awaitUninterruptibly();
     }
 
-    private static boolean haveLeft(ChannelGroup streams) {
-        int before = Integer.MAX_VALUE;
-        for (int round = 0; round < MAX_ROUNDS && streams.size() < before; round++) {
-            before = streams.size();
-            if (streams.newCloseFuture().awaitUninterruptibly(ROUND_MILLIS)) {
-                return true;
+    /** @param round waits for the streams, and returns how many remain */
+    static boolean haveLeft(int streams, IntSupplier round, Runnable hurry) {
+        int remaining = streams;
+        boolean isHurried = false;
+        for (int roundsLeft = ROUNDS - 1; roundsLeft >= 0 && remaining > 0; roundsLeft--) {
+            int before = remaining;
+            remaining = round.getAsInt();
+            int left = before - remaining;
+            if (isHurried && left <= 0) {
+                return false;
+            }
+            boolean isLate = roundsLeft <= ROUNDS / 2 && remaining > left * (roundsLeft - SPARE_ROUNDS);
+            if (!isHurried && remaining > 0 && (left <= 0 || isLate)) {
+                isHurried = true;
+                hurry.run();
             }
         }
-        return false;
+        return remaining == 0;
+    }
+
+    private static int remainingAfterRound(ChannelGroup streams) {
+        return streams.newCloseFuture().awaitUninterruptibly(ROUND_MILLIS) ? 0 : streams.size();
     }
 }

@@ -195,8 +195,8 @@ final class MovesTest extends FrontTestBase {
         until(() -> meters.gauge("mqtt_front_gateways") == 2);
 
         first.availability = Availability.STOPPING;
-        until(() -> second.tickets.get() == Balancer.MIN_MOVES_OF_LOOP);
-        assertThat(first.streams).hasSize(clients.size() - Balancer.MIN_MOVES_OF_LOOP);
+        until(() -> second.tickets.get() == MovePace.FEWEST);
+        assertThat(first.streams).hasSize(clients.size() - MovePace.FEWEST);
 
         first.availability = Availability.STOPPING_NOW;
         until(() -> waiting() == 10 && second.tickets.get() == Balancer.MOVES_OF_FRONT);

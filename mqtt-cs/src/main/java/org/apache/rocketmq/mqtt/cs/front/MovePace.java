@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import java.time.Duration;
+
+/**
+ * How many clients of one event loop move at a time, while the others are still served. More moves share the requests to
+ * the metadata, but wait for each other once a gateway or broker is saturated. Event loop only.
+ */
+final class MovePace {
+    static final int FEWEST = 8;
+
+    /** Leaves room for the departure and for outliers in a pause of one second. */
+    private static final long QUICK_NANOS = Duration.ofMillis(300).toNanos();
+
+    /** With these two, the pace settles where one of five arrivals is not quick. */
+    private static final double GROWTH = 0.125;
+
+    private static final double DECREASE = 0.5;
+
+    private final int most;
+    private double moves = FEWEST;
+
+    MovePace(int most) {
+        this.most = most;
+    }
+
+    int moves() {
+        return (int) moves;
+    }
+
+    /** A gateway has needed this time to resume a session. */
+    void arrived(long nanos) {
+        moves = nanos < QUICK_NANOS ? Math.min(most, moves + GROWTH) : Math.max(FEWEST, moves - DECREASE);
+    }
+
+    void restart() {
+        moves = FEWEST;
+    }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.front;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class MovePaceTest {
+    @ParameterizedTest
+    @CsvSource({"10, 8, 8", "200, 55, 60", "10000, 128, 128"})
+    void followsTheRateOfTheGateway(int arrivalsPerSecond, int fewest, int most) {
+        MovePace pace = new MovePace(128);
+
+        for (int i = 0; i < 2_000; i++) {
+            pace.arrived(TimeUnit.SECONDS.toNanos(pace.moves()) / arrivalsPerSecond);
+        }
+
+        assertThat(pace.moves()).isBetween(fewest, most);
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LastStreamsTest {
+    private int remaining = 1_200;
+    private int rounds;
+    private int hurriedAfter;
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, 500, 0, 12, true",
+        "50, 500, 8, 10, true",
+        "0, 500, 1, 4, true",
+        "0, 0, 1, 2, false",
+        "1, 1, 8, 16, false"
+    })
+    void hurriesOnlyIfThePaceIsTooSlow(int paced, int hurried, int roundOfHurry, int lastRound, boolean allLeave) {
+        boolean haveLeft = LastStreams.haveLeft(
+                remaining, () -> round(hurriedAfter == 0 ? paced : hurried), () -> hurriedAfter = rounds);
+
+        assertThat(haveLeft).isEqualTo(allLeave);
+        assertThat(hurriedAfter).isEqualTo(roundOfHurry);
+        assertThat(rounds).isEqualTo(lastRound);
+    }
+
+    private int round(int leaving) {
+        rounds++;
+        remaining = Math.max(0, remaining - leaving);
+        return remaining;
+    }
+}
