@@ -32,6 +32,8 @@ public final class StayingDevices implements AutoCloseable {
     /** The gateways need a rule that allows this subscription. */
     public static final String OFFLINE_EVENTS = "$SYS/brokers/+/clients/+/disconnected";
 
+    public static final List<Integer> EACH_QOS = List.of(0, 1, 2);
+
     /** These get half of all messages, from themselves, so that a short pause shows. */
     private static final int MOST_BUSY = 50;
 
@@ -60,6 +62,7 @@ public final class StayingDevices implements AutoCloseable {
     private final String prefix = "stay" + Integer.toHexString(run) + "-";
     private final MqttServers servers;
     private final int keepAliveSeconds;
+    private final List<Integer> levels;
     private final ContinuityChecker checker = new ContinuityChecker();
 
     /** The devices come first. */
@@ -81,6 +84,12 @@ public final class StayingDevices implements AutoCloseable {
 
     /** @param devices at least 24, for a busy and another one of each kind */
     public StayingDevices(MqttServers servers, int devices, int keepAliveSeconds) {
+        this(servers, devices, keepAliveSeconds, EACH_QOS);
+    }
+
+    /** @param levels the QoS of the messages, in equal shares */
+    public StayingDevices(MqttServers servers, int devices, int keepAliveSeconds, List<Integer> levels) {
+        this.levels = levels;
         this.servers = servers;
         this.keepAliveSeconds = keepAliveSeconds;
         this.watcher = new Watcher();
@@ -89,19 +98,20 @@ public final class StayingDevices implements AutoCloseable {
             boolean busy = i % stride == 0;
             addDevice(busy, busy ? i : (i + devices / 2 + 1) % devices);
         }
-        for (int qos = 0; qos <= 2; qos++) {
+        for (int qos : levels) {
             addGroup("qos" + qos, qos, false);
         }
-        addGroup("ordered", 1, true);
+        addGroup("ordered", levels.get(levels.size() / 2), true);
     }
 
     private void addDevice(boolean busy, int publisher) {
         List<Flow> flows = busy ? ofBusy : ofOthers;
         int kind = flows.size();
-        Connect connect = connectOf(Integer.toString(clients.size()), kind / 3);
+        Connect connect = connectOf(Integer.toString(clients.size()), kind / levels.size());
         // All runs have the same topics, because a broker never deletes their queues.
         String topics = "stay/" + clients.size() + "/";
-        Flow flow = new Flow(checker.deliveries.addFlow(kind % 3, true), topics + "cmd", kind % 3, publisher);
+        int qos = levels.get(kind % levels.size());
+        Flow flow = new Flow(checker.deliveries.addFlow(qos, true), topics + "cmd", qos, publisher);
         flows.add(flow);
         StayingClient device = new Subscriber(
                 connect, receiver(connect.clientId(), connect.clean(), flow), busy ? Step::ofBusy : Step::ofOthers);

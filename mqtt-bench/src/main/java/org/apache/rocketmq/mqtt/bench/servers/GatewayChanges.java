@@ -32,7 +32,9 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
     @SuppressWarnings("try") // the load goes on until it is closed
     void run(String part, int gateways, Change... changes) throws IOException {
         cluster.scaleTo(gateways);
-        try (StayingDevices devices = new StayingDevices(front, options.number("n"), LoadClients.KEEP_ALIVE_SECONDS)) {
+        List<Integer> levels = options.get("qos").isEmpty() ? StayingDevices.EACH_QOS : List.of(options.number("qos"));
+        try (StayingDevices devices =
+                new StayingDevices(front, options.number("n"), LoadClients.KEEP_ALIVE_SECONDS, levels)) {
             devices.connect();
             devices.limitReceivers(options.number("receivers"));
             devices.createQueues();
