@@ -28,6 +28,8 @@ tests:
   - name: qualities of normal operation cause no alert
     interval: 1m
     input_series:
+      # the only gateway restarts
+      - {series: 'mqtt_front_gateways{job="mqtt-front",instance="one"}', values: '1x10 0 1x48'}
       # each evening, half of the clients leave within some hours
       - {series: 'mqtt_connections{job="mqtt-gateway",instance="one"}', values: '10000-50x60'}
       - {series: 'mqtt_subscriptions{job="mqtt-gateway",instance="one"}', values: '10000-50x60'}
@@ -51,6 +53,7 @@ tests:
       - {series: 'mqtt_subscriptions{job="mqtt-gateway",instance="one"}', values: '1000x30'}
       - {series: 'mqtt_cursors_behind{job="mqtt-gateway",instance="one"}', values: '200x30'}
       - {series: 'mqtt_connects_total{job="mqtt-gateway",instance="one",result="unavailable"}', values: '0+10x30'}
+      - {series: 'mqtt_front_gateways{job="mqtt-front",instance="one"}', values: '0x30'}
       - {series: 'mqtt_connects_total{job="mqtt-gateway",instance="one",result="not_authorized"}', values: '0+100x30'}
       - {series: 'mqtt_discard_total{job="mqtt-gateway",instance="one",reason="too_many_connections"}', values: '0+10x30'}
       - {series: 'mqtt_discard_total{job="mqtt-gateway",instance="one",reason="store_failed"}', values: '0x25 1x5'}
@@ -93,6 +96,7 @@ tests:
           - {labels: '{alertname="MqttProcessAway"}', value: 1}
           - {labels: '{alertname="MqttConnectionsFell"}', value: 1}
           - {labels: '{alertname="MqttConnectionsUnanswered"}', value: 1}
+          - {labels: '{alertname="MqttFrontWithoutGateway"}', value: 1}
           - {labels: '{alertname="MqttLoginsRefused"}', value: 1}
           - {labels: '{alertname="MqttConnectionsLimited"}', value: 1}
           - {labels: '{alertname="MqttMessagesNotStored"}', value: 1}

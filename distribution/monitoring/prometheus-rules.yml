@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Alerts for MQTT gateways and metadata members. docs/operation.md, section "Alerts", says what to do for each of them.
+# Alerts for MQTT gateways, fronts and metadata members. docs/operation.md, section "Alerts", says what to do for each of them.
 # The names of their jobs in Prometheus must begin with "mqtt".
 groups:
   - name: mqtt-clients
@@ -10,7 +10,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: A gateway or metadata member does not answer
+          summary: A gateway, front or metadata member does not answer
           description: '{{ $labels.instance }} has not answered Prometheus for 2 minutes (up = {{ $value }}).'
           help: docs/operation.md#alerts
 
@@ -32,6 +32,15 @@ groups:
         annotations:
           summary: Clients cannot connect, because the metadata or the authentication does not answer
           description: '{{ $labels.instance }} refused {{ $value | humanize }} connections in 2 minutes.'
+          help: docs/operation.md#alerts
+
+      - alert: MqttFrontWithoutGateway
+        expr: mqtt_front_gateways == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The clients of a front are connected, but no gateway serves them
+          description: '{{ $labels.instance }} has had {{ $value }} ready gateways for a minute.'
           help: docs/operation.md#alerts
 
       - alert: MqttLoginsRefused
