@@ -24,9 +24,10 @@ final class Balancer {
     private static final Comparator<GatewayLink> BEST_FIRST =
             Comparator.comparing(GatewayLink::isHealthy).reversed().thenComparing(BY_SIZE);
 
+    final MovePace pace;
+
     private final List<GatewayLink> links = new ArrayList<>();
     private final int maxMoves;
-    private final MovePace pace;
 
     Balancer(int eventLoops) {
         this.maxMoves = Math.max(MovePace.FEWEST, MOVES_OF_FRONT / eventLoops);
@@ -35,7 +36,7 @@ final class Balancer {
 
     /** The position is random, so that not all event loops prefer the same of two equal gateways. */
     void add(GatewayLink link) {
-        pace.restart(); // a new gateway is slow at first
+        pace.restart();
         links.add(ThreadLocalRandom.current().nextInt(links.size() + 1), link);
     }
 
@@ -69,11 +70,6 @@ final class Balancer {
                 link.requestMoves(isPaced ? pace.moves() - waiting - moving() : maxMoves - link.leaving());
             }
         }
-    }
-
-    /** A gateway has needed this time to resume a session. */
-    void arrived(long nanos) {
-        pace.arrived(nanos);
     }
 
     private int moving() {

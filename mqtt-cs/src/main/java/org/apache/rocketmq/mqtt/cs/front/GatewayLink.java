@@ -82,9 +82,10 @@ final class GatewayLink extends LinkHandler {
             client.left(left, isTicketDeclined || left.handover().ticket().isEmpty());
             remove(stream);
         } else if (frame == LinkFrame.Signal.RESUMED && arriving.containsKey(stream)) {
-            router.loop.meters().moved(client.movingSince == null ? 0 : router.loop.now() - client.movingSince);
+            long openedAt = Objects.requireNonNull(arriving.remove(stream));
+            long nanos = router.loop.now() - Objects.requireNonNullElse(client.movingSince, openedAt);
             client.movingSince = null;
-            router.arrived(router.loop.now() - Objects.requireNonNull(arriving.remove(stream)));
+            router.moved(nanos);
         } else if (frame == LinkFrame.Signal.STAYS) {
             client.movingSince = null;
             leaving.remove(stream);
@@ -97,6 +98,7 @@ final class GatewayLink extends LinkHandler {
     private void change(Availability next) {
         if (next.isDraining() && !availability.isDraining()) {
             chooseCandidates();
+            router.drainBegins();
         }
         availability = next;
         status.set(next);

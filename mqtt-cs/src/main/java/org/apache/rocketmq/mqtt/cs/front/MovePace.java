@@ -10,10 +10,10 @@ import java.time.Duration;
 final class MovePace {
     static final int FEWEST = 8;
 
-    /** Leaves room for the departure and for outliers in a pause of one second. */
-    private static final long QUICK_NANOS = Duration.ofMillis(300).toNanos();
+    /** Leaves room for outliers in a pause of one second. */
+    private static final long QUICK_NANOS = Duration.ofMillis(400).toNanos();
 
-    /** With these two, the pace settles where one of five arrivals is not quick. */
+    /** With these two, the pace settles where one of five moves is not quick. */
     private static final double GROWTH = 0.125;
 
     private static final double DECREASE = 0.5;
@@ -29,11 +29,12 @@ final class MovePace {
         return (int) moves;
     }
 
-    /** A gateway has needed this time to resume a session. */
-    void arrived(long nanos) {
+    /** A session has needed this time to leave, arrive and catch up. */
+    void moved(long nanos) {
         moves = nanos < QUICK_NANOS ? Math.min(most, moves + GROWTH) : Math.max(FEWEST, moves - DECREASE);
     }
 
+    /** The first moves to or from a gateway are slow, because it has not compiled that code yet. */
     void restart() {
         moves = FEWEST;
     }

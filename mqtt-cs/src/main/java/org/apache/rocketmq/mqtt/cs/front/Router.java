@@ -37,9 +37,13 @@ final class Router {
         balancer.remove(link);
     }
 
-    void arrived(long nanos) {
+    void drainBegins() {
+        balancer.pace.restart();
+    }
 
-        balancer.arrived(nanos);
+    void moved(long nanos) {
+        loop.meters().moved(nanos);
+        balancer.pace.moved(nanos);
         proceed();
     }
 

@@ -9,12 +9,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MovePaceTest {
     @ParameterizedTest
-    @CsvSource({"10, 8, 8", "200, 55, 60", "10000, 128, 128"})
+    @CsvSource({"10, 8, 8", "200, 75, 80", "10000, 128, 128"})
     void followsTheRateOfTheGateway(int arrivalsPerSecond, int fewest, int most) {
         MovePace pace = new MovePace(128);
 
         for (int i = 0; i < 2_000; i++) {
-            pace.arrived(TimeUnit.SECONDS.toNanos(pace.moves()) / arrivalsPerSecond);
+            pace.moved(TimeUnit.SECONDS.toNanos(pace.moves()) / arrivalsPerSecond);
         }
 
         assertThat(pace.moves()).isBetween(fewest, most);
