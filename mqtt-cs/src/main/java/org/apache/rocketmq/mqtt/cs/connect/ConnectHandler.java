@@ -381,7 +381,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (reason != null) {
             report(reason, summary);
         }
-        if (answer == null) {
+        if (answer == null && ownership != null && channel instanceof FrontConnection) {
+            ownership.afterAnswer(channel::close); // until then, the front holds the client's next attempt back
+        } else if (answer == null) {
             channel.close();
         } else {
             channel.writeAndFlush(answer.encode(channel.alloc(), dialect)).addListener(ChannelFutureListener.CLOSE);

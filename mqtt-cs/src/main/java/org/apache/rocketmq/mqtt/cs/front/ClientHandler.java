@@ -11,6 +11,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.LogText;
@@ -42,6 +43,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Null after the first byte of MQTT. */
     private @Nullable Future<?> handshakeTimer;
 
+    /** For the {@link ConnectOrder}; null after the first answer. */
+    private @Nullable CompletableFuture<Void> attempt;
     /** Null while a gateway reads the client. */
     private @Nullable Transit transit;
 
@@ -107,7 +110,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         if (endHandshake()) { // the address and the certificate are known now
             transit = new Transit(loop.budget());
             deadline = loop.now() + loop.connectTimeout().toNanos();
-            router.add(this);
+            attempt = new CompletableFuture<>();
+            router.addAfter(loop.order().add(ConnectionOrigin.of(channel).address(), bytes, attempt), this);
         }
         if (transit != null) {
             if (!transit.unread.append(bytes)) {
@@ -176,6 +180,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Copies the bytes, because a slice would keep the link's whole buffer in memory. */
     void write(ByteBuf bytes) {
+        endAttempt();
         int size = bytes.readableBytes();
         unwrittenBytes += size;
         ChannelFuture write =
@@ -191,6 +196,13 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         });
         if (!fits) {
             abort(Reason.OUT_OF_MEMORY, "too many bytes wait for slow clients");
+        }
+    }
+
+    private void endAttempt() {
+        if (attempt != null) {
+            attempt.complete(null);
+            attempt = null;
         }
     }
 
@@ -315,6 +327,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Ends a client that has no stream any longer. */
     void close() {
+        endAttempt();
         link = null;
         inputEnded = true;
         if (transit != null) {

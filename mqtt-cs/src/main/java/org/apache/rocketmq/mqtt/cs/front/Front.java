@@ -41,6 +41,7 @@ public final class Front implements AutoCloseable {
     private final long bufferBytes;
     private final FrontMeters meters;
     private final ConnectionLimiter limiter;
+    private final ConnectOrder order = new ConnectOrder();
     private final GatewayAddresses gateways;
     private final GatewayStates states;
     private final LinkSide side;
@@ -101,6 +102,7 @@ public final class Front implements AutoCloseable {
                 new DefaultChannelGroup(executor, true),
                 settings.connectTimeout(),
                 limiter,
+                order,
                 budget,
                 new TlsHandshakeQueue(executor),
                 meters);

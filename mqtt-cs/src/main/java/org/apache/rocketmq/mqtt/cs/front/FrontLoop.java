@@ -18,6 +18,7 @@ record FrontLoop(
         ChannelGroup channels,
         Duration connectTimeout,
         ConnectionLimiter limiter,
+        ConnectOrder order,
         MemoryBudget budget,
         TlsHandshakeQueue handshakes,
         FrontMeters meters) {

@@ -5,8 +5,10 @@ import io.netty.channel.ChannelFuture;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the waiting clients of one event loop to gateways. Owns the queues of these clients. Event loop only. */
 final class Router {
@@ -18,6 +20,8 @@ final class Router {
     private final Set<ClientHandler> withTicket = new LinkedHashSet<>();
     private final Set<ClientHandler> withoutTicket = new LinkedHashSet<>();
 
+    /** These clients wait for an earlier attempt of their own. */
+    private final Set<ClientHandler> behind = new LinkedHashSet<>();
     /** These clients pause before their next attempt. */
     private final Set<ClientHandler> declined = new LinkedHashSet<>();
 
@@ -53,6 +57,22 @@ final class Router {
         proceed();
     }
 
+    /** @param earlier completes on any thread; null if there is nothing to wait for */
+    void addAfter(@Nullable CompletableFuture<Void> earlier, ClientHandler client) {
+        if (earlier == null) {
+            add(client);
+            return;
+        }
+        loop.meters().waiting.up();
+        behind.add(client);
+        CompletableFuture<Void> unused = earlier.thenRun(() -> PortCall.execute(loop.executor(), () -> {
+            if (behind.remove(client)) {
+                enqueue(client);
+                proceed();
+            }
+        }));
+    }
+
     void addDeclined(ClientHandler client) {
         loop.meters().waiting.up();
         declined.add(client);
@@ -63,7 +83,10 @@ final class Router {
     }
 
     void remove(ClientHandler client) {
-        if (withTicket.remove(client) || withoutTicket.remove(client) || declined.remove(client)) {
+        if (withTicket.remove(client)
+                || withoutTicket.remove(client)
+                || behind.remove(client)
+                || declined.remove(client)) {
             loop.meters().waiting.down();
         }
     }
@@ -112,7 +135,7 @@ final class Router {
     }
 
     private List<ClientHandler> waiting() {
-        return Stream.of(withTicket, withoutTicket, declined)
+        return Stream.of(withTicket, withoutTicket, behind, declined)
                 .flatMap(Set::stream)
                 .toList();
     }

@@ -59,6 +59,9 @@ public final class SessionOwnership {
     /** Null unless another gateway has accepted the connection. */
     private Ticket.@Nullable Terms moved;
 
+    /** Null unless the store is being asked for the claim. */
+    private @Nullable CompletableFuture<Void> asking;
+
     private @Nullable DrainedWill drainedWill;
     private boolean isStored;
     /** A claim that waits reads it on any thread. */
@@ -118,6 +121,15 @@ public final class SessionOwnership {
         claim(() -> parking().unpark(ticket.claim(), seal), onDone, onFailure);
     }
 
+    /** Runs a task as soon as no request for the claim is under way, also after {@link #cancel}. */
+    public void afterAnswer(Runnable task) {
+        if (asking == null) {
+            task.run();
+        } else {
+            CompletableFuture<Void> unused = asking.thenRun(() -> PortCall.execute(loop, task));
+        }
+    }
+
     private SessionParking parking() {
         return (SessionParking) sessions;
     }
@@ -128,10 +140,12 @@ public final class SessionOwnership {
             Consumer<Throwable> onFailure) {
         node.registry().claimRequested(client);
         CompletableFuture<Void> answered = unwritten.claimRequested(client, cleanStart && moved == null);
+        asking = answered;
         PortCall.call(
                 owner,
                 request,
                 claimed -> {
+                    asking = null;
                     try {
                         claimed(claimed, answered, onDone, onFailure);
                     } finally {
@@ -139,6 +153,7 @@ public final class SessionOwnership {
                     }
                 },
                 fault -> {
+                    asking = null;
                     node.registry().claimAnswered(client);
                     answered.complete(null);
                     failed(fault, onFailure);

@@ -164,6 +164,33 @@ final class ServerBehindFrontTest {
     }
 
     @Test
+    void anAttemptThatWasGivenUpDoesNotTakeOverTheNextOne() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP)) {
+            server.fakes.claims.shut();
+            RawClient givenUp = server.with(new RawClient(addressOf(front)));
+            givenUp.send(Bytes.connect("c"));
+            await().until(() -> server.fakes.claims.size() == 1);
+            givenUp.shutDownOutput();
+            await().until(() -> server.fakes.meters.count("mqtt_connects", "result", "connection_lost") == 1);
+
+            RawClient next = server.with(new RawClient(addressOf(front)));
+            next.send(Bytes.connect("c"));
+            await().until(() -> meters.gauge("mqtt_front_waiting") == 1);
+            RawClient other = server.with(new RawClient(addressOf(front)));
+            other.send(Bytes.connect("other"));
+            await().until(() -> server.fakes.claims.size() == 2);
+            server.fakes.claims.carryOut(1);
+            assertThat(other.receive(4)).isEqualTo("20020000");
+            assertThat(server.fakes.claims.size()).isOne();
+            server.fakes.claims.open();
+
+            next.send(Bytes.pingReq());
+            assertThat(next.receive(6)).isEqualTo("20020000" + "d000");
+        }
+    }
+
+    @Test
     void aNewClientWaitsForTheEndOfADrain() throws Exception {
         try (ServerUnderTest server = new ServerUnderTest();
                 Front front = front(server, TCP)) {
