@@ -95,7 +95,11 @@ final class WillChecker {
                     excused++;
                 } else if (will.end == End.DIED && deadline.cause == cause) {
                     Long first = firstArrivals.get(will.stamp);
-                    late += first != null && first - deadline.due > 0 ? 1 : 0;
+                    if (first != null && first - deadline.due > 0) {
+                        late++;
+                        long millis = TimeUnit.NANOSECONDS.toMillis(deadline.from - circumstances.times.warm);
+                        report.note("the connection of a late will ended " + millis + " ms after the warm-up");
+                    }
                     took.add(first == null ? NEVER : TimeUnit.NANOSECONDS.toMillis(first - deadline.from));
                 }
             }
