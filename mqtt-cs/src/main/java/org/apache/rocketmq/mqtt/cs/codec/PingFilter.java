@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Answers PINGREQ among the waiting bytes of a moving client. This is all the MQTT that the front knows. */
+/** Answers PINGREQ among the waiting bytes of a moving client. */
 public final class PingFilter {
 
     /** In a shorter move the next gateway answers, so that PINGRESP keeps its order with other answers. */

@@ -101,7 +101,7 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
                     added -> routeAdded(filter, ticket),
                     fault -> decline(client, GatewayException.plainText(fault)));
         }
-        unpark(ticket); // the metadata keeps the order, and the client waits for it once
+        unpark(ticket); // the metadata applies this after the routes, so both can share a round trip
     }
 
     private void routeAdded(TopicFilter filter, Ticket ticket) {
