@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
@@ -135,9 +137,24 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
             nameServer = launch("namesrv", "org.apache.rocketmq.namesrv.NamesrvStartup", "-Xmx128m");
             awaitOutput(nameServer, "namesrv");
         }
+        deleteEmptyStoreFiles();
         broker = launch("broker", "org.apache.rocketmq.broker.BrokerStartup", "-Xmx512m");
         awaitOutput(broker, "broker");
         awaitRegistration();
+    }
+
+    /** A kill can leave a new file empty, and 4.9 does not start with it. See docs/existing-cluster.md. */
+    private void deleteEmptyStoreFiles() throws IOException {
+        for (String name : List.of("store/commitlog", "store/consumequeue")) {
+            try (Stream<Path> empty = Files.find(
+                    Files.createDirectories(folder.resolve(name)),
+                    Integer.MAX_VALUE,
+                    (file, attributes) -> attributes.isRegularFile() && attributes.size() == 0)) {
+                for (Path file : empty.toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     private Process launch(String part, String main, String heap) throws IOException {
@@ -190,7 +207,20 @@ final class RocketMqProcess implements RocketMqUnderTest.Killable {
                 .until(() ->
                         !process.isAlive() || Files.readString(output(part)).contains("boot success"));
         if (!process.isAlive()) {
-            throw new IllegalStateException(part + " did not start: " + Files.readString(output(part)));
+            throw new IllegalStateException(part + " did not start (exit code " + process.exitValue() + "): "
+                    + Files.readString(output(part)) + warnings(part));
+        }
+    }
+
+    /** A broker that cannot load its store prints nothing. */
+    private List<String> warnings(String part) throws IOException {
+        Path log = folder.resolve(part + ".log");
+        if (Files.notExists(log)) {
+            return List.of();
+        }
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains(" WARN ") || line.contains(" ERROR "))
+                    .toList();
         }
     }
 
