@@ -6,7 +6,6 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
@@ -15,12 +14,13 @@ import io.netty.util.ReferenceCountUtil;
 import org.apache.rocketmq.mqtt.cs.transport.WebSocketDecoder.Violation;
 
 /**
- * Connects the {@link WebSocketDecoder} with MQTT. Packet boundaries are independent of frame boundaries
- * [MQTT-6.0.0-2]: content is passed on as bytes, and each written buffer becomes one frame without copying. Answers
- * pings, and sends a close frame when the connection is closed. Event loop only.
+ * Connects the {@link WebSocketDecoder} with MQTT. The packets of a client are independent of its frames [MQTT-6.0.0-2],
+ * so their content is passed on as bytes. Answers pings, and sends a close frame when the connection is closed. Event
+ * loop only.
  */
 final class WebSocketFrameHandler extends ChannelDuplexHandler {
 
+    private final PacketFramer framer = new PacketFramer();
     private WebSocketCloseStatus closeStatus = WebSocketCloseStatus.NORMAL_CLOSURE;
     private boolean inputEnded;
     private boolean closeFrameSent;
@@ -75,7 +75,7 @@ final class WebSocketFrameHandler extends ChannelDuplexHandler {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the promise is the caller's
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
-        ctx.write(message instanceof ByteBuf bytes ? new BinaryWebSocketFrame(bytes) : message, promise);
+        ctx.write(message instanceof ByteBuf bytes ? framer.frame(bytes, ctx.alloc()) : message, promise);
     }
 
     @Override
