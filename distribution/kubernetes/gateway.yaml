@@ -84,7 +84,7 @@ spec:
             - name: MQTT_ADMIN_TOKEN
               valueFrom: {secretKeyRef: {name: rocketmq-mqtt, key: adminToken}}
             - name: MQTT_CLOSE_TIMEOUT_MS
-              value: "35000"
+              value: "30000"
             - name: MQTT_STOP_TIMEOUT
               value: "75"
             - name: MQTT_JAVA_OPTS

@@ -13,7 +13,9 @@ final class LastStreams {
     private static final Logger LOG = LoggerFactory.getLogger(LastStreams.class);
 
     private static final long ROUND_MILLIS = 2_000;
-    private static final int ROUNDS = 16;
+    private static final int ROUNDS = 18;
+    /** Only in these last rounds can a slow pace cause a hurry. */
+    private static final int LATE_ROUNDS = 8;
     /** Kept for a hurry, in case the pace drops. */
     private static final int SPARE_ROUNDS = 3;
 
@@ -47,7 +49,9 @@ final class LastStreams {
             if (isHurried && left <= 0) {
                 return false;
             }
-            boolean isLate = roundsLeft <= ROUNDS / 2 && remaining > left * (roundsLeft - SPARE_ROUNDS);
+            // a single round says little: a stall of the broker or the metadata can take most of it
+            double pace = (double) (streams - remaining) / (ROUNDS - roundsLeft);
+            boolean isLate = roundsLeft <= LATE_ROUNDS && remaining > pace * (roundsLeft - SPARE_ROUNDS);
             if (!isHurried && remaining > 0 && (left <= 0 || isLate)) {
                 isHurried = true;
                 hurry.run();

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,10 +15,10 @@ final class LastStreamsTest {
     @ParameterizedTest
     @CsvSource({
         "100, 500, 0, 12, true",
-        "50, 500, 8, 10, true",
+        "50, 500, 10, 12, true",
         "0, 500, 1, 4, true",
         "0, 0, 1, 2, false",
-        "1, 1, 8, 16, false"
+        "1, 1, 10, 18, false"
     })
     void hurriesOnlyIfThePaceIsTooSlow(int paced, int hurried, int roundOfHurry, int lastRound, boolean allLeave) {
         boolean haveLeft = LastStreams.haveLeft(
@@ -26,6 +27,15 @@ final class LastStreamsTest {
         assertThat(haveLeft).isEqualTo(allLeave);
         assertThat(hurriedAfter).isEqualTo(roundOfHurry);
         assertThat(rounds).isEqualTo(lastRound);
+    }
+
+    @Test
+    void oneSlowRoundCausesNoHurry() {
+        boolean haveLeft =
+                LastStreams.haveLeft(remaining, () -> round(rounds == 10 ? 10 : 100), () -> hurriedAfter = rounds);
+
+        assertThat(haveLeft).isTrue();
+        assertThat(hurriedAfter).isZero();
     }
 
     private int round(int leaving) {
