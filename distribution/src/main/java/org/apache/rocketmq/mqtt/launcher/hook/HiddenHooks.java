@@ -24,7 +24,11 @@ final class HiddenHooks {
 
     private HiddenHooks() {}
 
-    /** Creates the hooks that the broker would have without the jar of the hook {@code own}. */
+    /**
+     * Creates the hooks that the broker would have without the jar of the hook {@code own}.
+     *
+     * @throws IllegalStateException if one of them fails. The broker then does not start, as without this jar
+     */
     static List<RPCHook> behind(String own, ClassLoader loader, Consumer<String> error) {
         List<RPCHook> hooks = new ArrayList<>();
         for (String name : hiddenNames(own, loader, error)) {
@@ -33,8 +37,12 @@ final class HiddenHooks {
                         .asSubclass(RPCHook.class)
                         .getDeclaredConstructor()
                         .newInstance());
-            } catch (ReflectiveOperationException | ClassCastException e) {
+            } catch (ClassNotFoundException e) { // a broker goes on, too
                 error.accept("cannot create the broker's RPC hook " + name + ": " + e);
+            } catch (ReflectiveOperationException | ClassCastException e) {
+                Throwable cause = e.getCause() == null ? e : e.getCause();
+                error.accept("cannot create the broker's RPC hook " + name + ": " + cause);
+                throw new IllegalStateException("RPC hook " + name, cause);
             }
         }
         return hooks;

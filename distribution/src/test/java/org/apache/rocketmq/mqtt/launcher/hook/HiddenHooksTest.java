@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.launcher.hook;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.io.IOException;
 import java.net.URL;
@@ -42,6 +43,14 @@ final class HiddenHooksTest {
         assertThat(errors).singleElement().asString().contains("missing.Hook");
     }
 
+    @Test
+    void failsIfAHookFails() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> hooks(OWN, FailingHook.class.getName()))
+                .withRootCauseInstanceOf(UnsupportedOperationException.class);
+        assertThat(errors).singleElement().asString().contains("FailingHook", "no rules");
+    }
+
     private List<RPCHook> hooks(String... lists) throws IOException {
         URL[] path = new URL[lists.length];
         for (int i = 0; i < lists.length; i++) {
@@ -55,7 +64,13 @@ final class HiddenHooksTest {
         }
     }
 
-    static final class OtherHook implements RPCHook {
+    static final class FailingHook extends OtherHook {
+        FailingHook() {
+            throw new UnsupportedOperationException("no rules");
+        }
+    }
+
+    static class OtherHook implements RPCHook {
 
         @Override
         public void doBeforeRequest(String address, RemotingCommand request) {}
