@@ -212,7 +212,11 @@ public record Settings(
         int wanted = checked.get(LimitKeys.MAX_CONNECTIONS);
         int usual = environment.containsKey(ConfigurationReader.EMBEDDED) ? CONNECTIONS_OF_A_TRIAL : USUAL_CONNECTIONS;
         int needed = checked.isSet(LimitKeys.MAX_CONNECTIONS) ? wanted : usual;
-        return OpenFiles.ofProcess().warning(wanted, needed).stream().toList();
+        return openFiles(checked).warning(wanted, needed).stream().toList();
+    }
+
+    private static OpenFiles openFiles(Validation checked) {
+        return OpenFiles.ofProcess(checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES));
     }
 
     static List<Path> privateKeys(List<Listener> listeners) {
@@ -310,7 +314,7 @@ public record Settings(
         ConnectSettings.Builder settings = ConnectSettings.builder();
         settings.listeners = listeners;
         settings.eventLoops = loops > 0 ? loops : Runtime.getRuntime().availableProcessors();
-        settings.maxConnections = OpenFiles.ofProcess().connections(checked.get(LimitKeys.MAX_CONNECTIONS));
+        settings.maxConnections = openFiles(checked).connections(checked.get(LimitKeys.MAX_CONNECTIONS));
         settings.connectTimeout = checked.get(LimitKeys.CONNECT_TIMEOUT);
         settings.closeTimeout = checked.get(LimitKeys.CLOSE_TIMEOUT);
         settings.hasStatistics = checked.get(EventKeys.STATISTICS);

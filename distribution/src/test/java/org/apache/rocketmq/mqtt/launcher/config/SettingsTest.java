@@ -26,7 +26,7 @@ final class SettingsTest {
     @Test
     void defaultsOfTheKeysAreThoseOfTheBuilder() {
         ConnectSettings.Builder builder = ConnectSettings.builder();
-        builder.maxConnections = OpenFiles.ofProcess().connections(builder.maxConnections);
+        builder.maxConnections = OpenFiles.ofProcess(0).connections(builder.maxConnections);
 
         assertThat(load(Map.of()).connect()).usingRecursiveComparison().isEqualTo(builder.build());
     }
