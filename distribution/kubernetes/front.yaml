@@ -68,6 +68,8 @@ spec:
             # Each event loop has one link to each gateway, so all fronts together need as many as a gateway has.
             - name: MQTT_NETTY_WORKER_THREAD_NUM
               value: "2"
+            - name: MQTT_CLOSE_TIMEOUT_MS
+              value: "20000"
             - name: MQTT_STOP_TIMEOUT
               value: "30"
             - name: MQTT_FRONT_JAVA_OPTS

@@ -30,6 +30,9 @@ final class Scene {
     /** How long a gateway may take to read a message. If it is suspended in this time, it stores the message late. */
     private static final long UNREAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** From this age on, a front may answer a PINGREQ. */
+    private static final long LATE_PING_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
     /** How long a gateway tries to subscribe before it refuses, and a second more. */
     private static final long SUBSCRIBE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -103,12 +106,13 @@ final class Scene {
                         .reduce(0, Math::max);
     }
 
-    /** A front without a ready gateway answers PINGREQ itself, which does not prove that a gateway has read anything. */
+    /** A front answers a late PINGREQ around a move itself, which does not prove that a gateway has read anything. */
     boolean isAnswerOfGateway(long askedNanos, long now) {
         return !hasFront
-                || faults.stream()
-                        .noneMatch(
-                                one -> one.fault.hindersSubscriptions() && one.touches(askedNanos - UNREAD_NANOS, now));
+                || (now - askedNanos < LATE_PING_NANOS
+                        && faults.stream()
+                                .noneMatch(one -> one.fault.hindersSubscriptions()
+                                        && one.touches(askedNanos - UNREAD_NANOS, now)));
     }
 
     /** Runs a task on the thread of the scene, unless it has ended. */

@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implements InboundFlow {
     private static final Logger LOG = LoggerFactory.getLogger(InboundDecoder.class);
 
-    private static final int MOST_WHILE_MOVING = 64 << 10;
-
     private final Channel channel;
     private final IncompletePackets incompletePackets;
     private final Set<HoldReason> holds = EnumSet.noneOf(HoldReason.class);
@@ -66,9 +64,6 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
             buffer.discardSomeReadBytes(); // reads that never end with a packet would let the buffer grow
         }
         buffer = buffer == null ? bytes : ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), buffer, bytes);
-        if (isHeldFor(HoldReason.MOVING) && buffer.readableBytes() > MOST_WHILE_MOVING) {
-            channel.config().setAutoRead(false);
-        }
         decode(ctx);
     }
 
@@ -152,7 +147,7 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     public void hold(HoldReason reason) {
         assert channel.eventLoop().inEventLoop();
         holds.add(reason);
-        if (reason != HoldReason.MOVING && (!draining || reason == HoldReason.CLOSING)) {
+        if (!draining || reason == HoldReason.CLOSING) {
             channel.config().setAutoRead(false);
         }
     }
@@ -197,17 +192,6 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
 
     public boolean ignoresHolds() {
         return draining;
-    }
-
-    /** The bytes that wait, from index 0, for the caller to change. */
-    final ByteBuf ownUnread() {
-        if (buffer == null) {
-            return Unpooled.EMPTY_BUFFER;
-        }
-        ByteBuf shared = buffer;
-        buffer = shared.copy();
-        shared.release();
-        return buffer;
     }
 
     /** Ends the decoding. The caller must release the result, which begins with the next packet. */

@@ -11,7 +11,7 @@ public interface InboundFlow {
     enum HoldReason {
         /** The CONNECT is not answered yet. */
         CONNECTING,
-        /** The connection moves between gateways. Some further bytes are read, because PINGREQ needs an answer. */
+        /** The connection moves between gateways. */
         MOVING,
         /** Too many requests of the client are unanswered. */
         UNANSWERED,

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.cs.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Connect;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.UnsupportedConnect;
@@ -18,19 +17,15 @@ public final class PacketDecoder extends InboundDecoder {
 
     private static final int MAX_LENGTH_DIGITS = 4;
 
-    private final Channel channel;
     private final int maxPacketSize;
 
     private @Nullable Dialect dialect;
     /** Null unless the client uses MQTT 5.0. */
     private @Nullable TopicAliases aliases;
 
-    private boolean watchesPings;
-
     /** @param maxPacketSize including the fixed header, in bytes */
     public PacketDecoder(Channel channel, int maxPacketSize, IncompletePackets incompletePackets) {
         super(channel, incompletePackets);
-        this.channel = channel;
         this.maxPacketSize = maxPacketSize;
     }
 
@@ -39,34 +34,6 @@ public final class PacketDecoder extends InboundDecoder {
         if (aliases != null) {
             aliases.maxTopicLength = maxTopicLength;
         }
-    }
-
-    @Override
-    public void hold(HoldReason reason) {
-        super.hold(reason);
-        if (reason == HoldReason.MOVING) {
-            watchPings();
-        }
-    }
-
-    /** Clients close the connection if a slow move delays their PINGRESP. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the task ends by itself, and the next read reports a failed write
-    private void watchPings() {
-        if (watchesPings) {
-            return;
-        }
-        watchesPings = true;
-        Runnable check = () -> {
-            watchesPings = false;
-            if (channel.isActive() && isHeldFor(HoldReason.MOVING)) {
-                ByteBuf unread = ownUnread();
-                if (unread.isReadable() && channel.isWritable()) {
-                    channel.writeAndFlush(new PingFilter().answer(unread));
-                }
-                watchPings();
-            }
-        };
-        channel.eventLoop().schedule(check, PingFilter.SHORT_MOVE.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** The topic aliases that the client has chosen. */

@@ -39,6 +39,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     private final Router router;
     private final Channel channel;
     private final int port;
+    private final Pings pings = new Pings();
 
     /** Null after the first byte of MQTT. */
     private @Nullable Future<?> handshakeTimer;
@@ -50,10 +51,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     /** Until when the client waits for a gateway. */
     private long deadline;
-
-    /** When its gateway was asked to move it; null unless that move is under way. */
-    @Nullable
-    Long movingSince;
 
     private int unwrittenBytes;
     private int unwrittenMemory;
@@ -107,6 +104,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     }
 
     private void read(ByteBuf bytes) {
+        pings.readFromClient(bytes, loop.now());
         if (endHandshake()) { // the address and the certificate are known now
             transit = new Transit(loop.budget());
             deadline = loop.now() + loop.connectTimeout().toNanos();
@@ -181,10 +179,26 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Copies the bytes, because a slice would keep the link's whole buffer in memory. */
     void write(ByteBuf bytes) {
         endAttempt();
+        ByteBuf copy = channel.alloc().ioBuffer(bytes.readableBytes());
+        pings.copyToClient(bytes, copy);
+        if (copy.isReadable()) {
+            writeToSocket(copy);
+        } else {
+            copy.release();
+        }
+    }
+
+    /** An answer earns the gateway the credit that its own, dropped one does not. */
+    void answerPingsSince(long nanos) {
+        if (pings.areDueSince(nanos) && channel.isWritable()) {
+            writeToSocket(pings.answer());
+        }
+    }
+
+    private void writeToSocket(ByteBuf bytes) {
         int size = bytes.readableBytes();
         unwrittenBytes += size;
-        ChannelFuture write =
-                channel.writeAndFlush(channel.alloc().ioBuffer(size).writeBytes(bytes));
+        ChannelFuture write = channel.writeAndFlush(bytes);
         if (write.isDone()) {
             wrote(size);
             return;
@@ -254,12 +268,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         } else if (inputEnded && transit != null && transit.hasOnlyConnect()) {
             // its late CONNECT could take over the client's next connection
             close(Reason.NO_GATEWAY, "it has given up waiting for a gateway");
-        } else if (transit != null && transit.answersPings(deadline - now) && channel.isWritable()) {
-            ByteBuf answers = transit.answerPings();
-            if (answers.isReadable()) {
-                write(answers);
-            }
-            updateReading();
+        } else {
+            updateReading(); // buffers may be free again
         }
     }
 
@@ -328,6 +338,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** Ends a client that has no stream any longer. */
     void close() {
         endAttempt();
+        router.moving.remove(this);
         link = null;
         inputEnded = true;
         if (transit != null) {

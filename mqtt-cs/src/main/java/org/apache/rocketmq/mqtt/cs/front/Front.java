@@ -111,7 +111,9 @@ public final class Front implements AutoCloseable {
         routers.put(executor, router);
 
         Runnable tick = () -> {
-            gateways.current().forEach(connector::connect);
+            if (!router.isStopping()) {
+                gateways.current().forEach(connector::connect);
+            }
             router.tick();
         };
         // as a task of its own, an exception is logged and does not cancel the timer
@@ -157,8 +159,10 @@ public final class Front implements AutoCloseable {
     private void stopLinks() {
         long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
         List<ChannelFuture> ends = new ArrayList<>();
-        routers.forEach((loop, router) ->
-                ends.addAll(loop.submit(router::stop).syncUninterruptibly().getNow()));
+        int perSecond = settings.drainPerSecond() / settings.eventLoops();
+        routers.forEach((loop, router) -> ends.addAll(loop.submit(() -> router.stop(perSecond, settings.closeTimeout()))
+                .syncUninterruptibly()
+                .getNow()));
         ends.forEach(end -> end.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
     }
 }

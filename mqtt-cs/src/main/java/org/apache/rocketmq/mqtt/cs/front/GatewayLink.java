@@ -8,10 +8,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.LinkHandler;
@@ -30,8 +31,8 @@ final class GatewayLink extends LinkHandler {
     private final GatewayStates.Entry status;
     private final Map<Integer, ClientHandler> streams = new HashMap<>();
 
-    /** The streams whose tickets the gateway has not resumed yet, with the time when it got them. */
-    private final Map<Integer, Long> arriving = new HashMap<>();
+    /** The streams whose tickets the gateway has not resumed yet. */
+    private final Set<Integer> arriving = new HashSet<>();
 
     /** The streams that were asked to move, with the time of the request. */
     private final Map<Integer, Long> leaving = new HashMap<>();
@@ -75,19 +76,22 @@ final class GatewayLink extends LinkHandler {
         } else if (frame == LinkFrame.Signal.PAUSE) {
             client.pause();
         } else if (frame instanceof LinkFrame.Left left) {
-            boolean isTicketDeclined = arriving.containsKey(stream);
+            boolean isTicketDeclined = arriving.contains(stream);
             if (isTicketDeclined) {
                 avoidedUntil = router.loop.now() + AVOID_NANOS;
             }
-            client.left(left, isTicketDeclined || left.handover().ticket().isEmpty());
+            boolean hasSession = !left.handover().ticket().isEmpty();
+            if (hasSession) {
+                router.moving.begin(client, router.loop.now()); // a gateway may move it without a request
+            } else {
+                router.moving.remove(client);
+            }
+            client.left(left, isTicketDeclined || !hasSession);
             remove(stream);
-        } else if (frame == LinkFrame.Signal.RESUMED && arriving.containsKey(stream)) {
-            long openedAt = Objects.requireNonNull(arriving.remove(stream));
-            long nanos = router.loop.now() - Objects.requireNonNullElse(client.movingSince, openedAt);
-            client.movingSince = null;
-            router.moved(nanos);
+        } else if (frame == LinkFrame.Signal.RESUMED && arriving.remove(stream)) {
+            router.moved(client);
         } else if (frame == LinkFrame.Signal.STAYS) {
-            client.movingSince = null;
+            router.moving.end(client, router.loop.now());
             leaving.remove(stream);
         } else if (frame == LinkFrame.Signal.CLOSED) {
             client.close();
@@ -96,7 +100,7 @@ final class GatewayLink extends LinkHandler {
     }
 
     private void change(Availability next) {
-        if (next.isDraining() && !availability.isDraining()) {
+        if (next.isDraining() && !availability.isDraining() && !frontStops) {
             chooseCandidates();
             router.drainBegins();
         }
@@ -112,7 +116,7 @@ final class GatewayLink extends LinkHandler {
         streams.put(lastStream, client);
         status.streams = streams.size();
         if (client.hasTicket()) {
-            arriving.put(lastStream, router.loop.now());
+            arriving.add(lastStream);
         }
         client.open(this, lastStream);
     }
@@ -125,12 +129,25 @@ final class GatewayLink extends LinkHandler {
         proceed();
     }
 
-    /** The gateway closes the clients as if it stopped itself, with the delay of their wills. Returns the end of the link. */
+    /** The front stops, so the link gets no further streams and closes after the last. Returns the end of the link. */
     ChannelFuture stop() {
         frontStops = true;
-        output().send(LinkOutput.NO_STREAM, new LinkFrame.State(Availability.STOPPING));
+        chooseCandidates();
         proceed();
         return channel.closeFuture();
+    }
+
+    /** The gateway closes these clients as if it stopped itself, with the delay of their wills. Returns their number. */
+    int requestStops(int most) {
+        int asked = 0;
+        while (asked < most && !candidates.isEmpty()) {
+            int stream = candidates.remove();
+            if (streams.containsKey(stream)) {
+                asked++;
+                output().send(stream, LinkFrame.Signal.STOP);
+            }
+        }
+        return asked;
     }
 
     private void proceed() {
@@ -159,7 +176,7 @@ final class GatewayLink extends LinkHandler {
             ClientHandler client = streams.get(stream);
             if (client != null) {
                 asked++;
-                client.movingSince = router.loop.now();
+                router.moving.begin(client, router.loop.now());
                 leaving.put(stream, router.loop.now());
                 output().send(
                                 stream,

@@ -2,20 +2,23 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.channel.ChannelFuture;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the waiting clients of one event loop to gateways. Owns the queues of these clients. Event loop only. */
 final class Router {
-    static final long TICK_MILLIS = 100;
+    static final long TICK_MILLIS = DrainPace.PAUSE_MILLIS;
     private static final int TICKS_BETWEEN_RETRIES = 3;
 
     final FrontLoop loop;
+    final MovingClients moving = new MovingClients();
     private final Balancer balancer;
     private final Set<ClientHandler> withTicket = new LinkedHashSet<>();
     private final Set<ClientHandler> withoutTicket = new LinkedHashSet<>();
@@ -28,6 +31,9 @@ final class Router {
     private long ticks;
     private boolean scheduled;
 
+    /** The clients to close in each tick; 0 until the front stops. */
+    private int stopBatch;
+
     Router(FrontLoop loop, int eventLoops) {
         this.loop = loop;
         this.balancer = new Balancer(eventLoops);
@@ -35,6 +41,9 @@ final class Router {
 
     void linked(GatewayLink link) {
         balancer.add(link);
+        if (isStopping()) {
+            ChannelFuture unused = link.stop();
+        }
     }
 
     void unlinked(GatewayLink link) {
@@ -45,7 +54,8 @@ final class Router {
         balancer.pace.restart();
     }
 
-    void moved(long nanos) {
+    void moved(ClientHandler client) {
+        long nanos = moving.end(client, loop.now());
         loop.meters().moved(nanos);
         balancer.pace.moved(nanos);
         proceed();
@@ -123,13 +133,16 @@ final class Router {
     void tick() {
         long now = loop.now();
         waiting().forEach(client -> client.keepWaiting(now));
+        moving.tick(now);
         if (++ticks % TICKS_BETWEEN_RETRIES == 0) {
             declined.forEach(this::enqueue);
             declined.clear();
         }
         balancer.tick(now);
         route();
-        if (withTicket.isEmpty()) {
+        if (isStopping()) {
+            stopSome();
+        } else if (withTicket.isEmpty()) {
             balancer.rebalance();
         }
     }
@@ -140,9 +153,24 @@ final class Router {
                 .toList();
     }
 
-    /** Returns the ends of the links. */
-    List<ChannelFuture> stop() {
-        return balancer.links().stream().map(GatewayLink::stop).toList();
+    /** Begins to close the clients. Returns the ends of the links. */
+    List<ChannelFuture> stop(int perSecond, Duration timeout) {
+        List<GatewayLink> links = balancer.links();
+        stopBatch = DrainPace.batch(links.stream().mapToInt(GatewayLink::size).sum(), perSecond, timeout);
+        List<ChannelFuture> ends = links.stream().map(GatewayLink::stop).toList();
+        stopSome();
+        return ends;
+    }
+
+    boolean isStopping() {
+        return stopBatch > 0;
+    }
+
+    private void stopSome() {
+        int remaining = stopBatch;
+        for (GatewayLink link : balancer.links()) {
+            remaining -= link.requestStops(remaining);
+        }
     }
 
     void close() {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
-import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
-import org.apache.rocketmq.mqtt.cs.codec.PingFilter;
+import org.apache.rocketmq.mqtt.cs.codec.PacketBoundaries;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
 import org.apache.rocketmq.mqtt.cs.link.UnreadBytes;
@@ -19,7 +18,6 @@ final class Transit {
 
     final UnreadBytes unread;
     private final MemoryBudget budget;
-    private final PingFilter pings = new PingFilter();
     private Handover handover = NEW_CONNECTION;
 
     Transit(MemoryBudget budget) {
@@ -41,21 +39,13 @@ final class Transit {
         return !handover.ticket().isEmpty();
     }
 
-    /** Whether a new connection has sent its CONNECT and nothing else. */
+    /** Whether a new connection has sent nothing behind its CONNECT. */
     boolean hasOnlyConnect() {
-        return !hasTicket() && PingFilter.sizeAt(unread.peek(), 0) == unread.size();
+        return !hasTicket() && new PacketBoundaries().pass(unread.peek(), 0) == unread.size();
     }
 
     boolean hasRoom() {
         return unread.size() < (budget.isScarce() ? MAX_BYTES_IF_SCARCE : MAX_BYTES);
-    }
-
-    boolean answersPings(long nanosLeft) {
-        return hasTicket() && handover.patience().toNanos() - nanosLeft > PingFilter.SHORT_MOVE.toNanos();
-    }
-
-    ByteBuf answerPings() {
-        return pings.answer(unread.peek());
     }
 
     void release() {

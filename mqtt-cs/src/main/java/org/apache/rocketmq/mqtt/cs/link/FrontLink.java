@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +54,6 @@ final class FrontLink extends LinkHandler {
             stream.receive(frame);
         } else if (frame instanceof LinkFrame.Open open) {
             open(id, open);
-        } else if (frame instanceof LinkFrame.State front
-                && front.availability().isStopping()) {
-            List.copyOf(streams.values()).forEach(each -> each.fire(EndRequest.STOP));
         }
     }
 

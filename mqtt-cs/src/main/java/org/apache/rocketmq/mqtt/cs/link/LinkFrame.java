@@ -125,6 +125,7 @@ public sealed interface LinkFrame {
         MOVE_IF_EASY(10),
         MOVE(11),
         PAUSED(12),
+        STOP(17),
         // from the gateway
         PAUSE(13),
         STAYS(14),

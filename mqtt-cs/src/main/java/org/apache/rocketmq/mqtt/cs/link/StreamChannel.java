@@ -14,6 +14,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.apache.rocketmq.mqtt.common.model.Network;
+import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -82,6 +83,8 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         } else if (frame == LinkFrame.Signal.MOVE && !mustMove) {
             mustMove = true;
             fire(MoveRequest.REQUIRED);
+        } else if (frame == LinkFrame.Signal.STOP) {
+            fire(EndRequest.STOP);
         } else if (frame == LinkFrame.Signal.PAUSED && departure != null) {
             end(new LinkFrame.Left(departure, unread.peek()));
         }
@@ -111,7 +114,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         fire(ChannelInputShutdownEvent.INSTANCE);
     }
 
-    void fire(Object event) {
+    private void fire(Object event) {
         if (open) {
             pipeline().fireUserEventTriggered(event);
         }

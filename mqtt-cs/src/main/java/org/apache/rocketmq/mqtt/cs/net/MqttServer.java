@@ -39,6 +39,7 @@ import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.Listener;
@@ -74,9 +75,6 @@ public final class MqttServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MqttServer.class);
     private static final long MIN_WAIT_FOR_FRONTS_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MIN_WAIT_FOR_WRITES_NANOS = Duration.ofSeconds(3).toNanos();
-    static final long DRAIN_PAUSE_MILLIS = 100;
-    /** The rest of the close time-out remains for answering the requests of the last batch. */
-    private static final double TIME_FOR_DRAIN = 0.75;
 
     private final ConnectSettings settings;
     private final Ports ports;
@@ -318,13 +316,13 @@ public final class MqttServer implements AutoCloseable {
     private void drain() {
         // a connection closed by its client stays in the group for a moment
         List<Channel> all = directConnections().filter(Channel::isActive).toList();
-        int batch = drainBatch(all.size(), settings.drainPerSecond(), settings.closeTimeout());
+        int batch = DrainPace.batch(all.size(), settings.drainPerSecond(), settings.closeTimeout());
         if (!all.isEmpty()) {
             LOG.info("gateway stops, closing {} connections in batches of {}", all.size(), batch);
         }
         for (int from = 0; from < all.size(); from += batch) {
             if (from > 0) { // ends early if all connections are closed
-                connections.newCloseFuture().awaitUninterruptibly(DRAIN_PAUSE_MILLIS);
+                connections.newCloseFuture().awaitUninterruptibly(DrainPace.PAUSE_MILLIS);
             }
             all.subList(from, Math.min(from + batch, all.size())).forEach(MqttServer::sendStop);
         }
@@ -333,13 +331,6 @@ public final class MqttServer implements AutoCloseable {
 
     private Stream<Channel> directConnections() {
         return connections.stream().filter(channel -> !(channel instanceof FrontConnection));
-    }
-
-    /** Returns how many connections to close together so that all are closed in time, but not faster than needed. */
-    static int drainBatch(int connections, int perSecond, Duration timeout) {
-        double batches = Math.max(1, timeout.toMillis() * TIME_FOR_DRAIN / DRAIN_PAUSE_MILLIS);
-        double perBatch = perSecond * DRAIN_PAUSE_MILLIS / 1_000.0;
-        return Math.max(1, (int) Math.ceil(Math.max(perBatch, connections / batches)));
     }
 
     private static void sendStop(Channel channel) {

@@ -23,6 +23,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
+import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -31,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the connected clients of this node to operators, and disconnects them. Costs nothing while it is not used. */
 public final class LocalClients implements ConnectedClients {
-
-    private static final long DRAIN_PAUSE_MILLIS = 100;
 
     private final NodeServices node;
     private final EventExecutor loop;
@@ -159,14 +158,14 @@ public final class LocalClients implements ConnectedClients {
         if (!isWanted.getAsBoolean()) {
             return;
         }
-        long batch = Math.max(1, node.settings().drainPerSecond() * DRAIN_PAUSE_MILLIS / 1_000);
+        long batch = Math.max(1, node.settings().drainPerSecond() * DrainPace.PAUSE_MILLIS / 1_000);
         node.registry().all().stream()
                 // a group ends with its last member, and a front moves its clients
                 .filter(slot ->
                         slot.owner() instanceof ChannelOwner owner && !(owner.channel() instanceof FrontConnection))
                 .limit(batch)
                 .forEach(slot -> slot.owner().end(EndRequest.STOP));
-        Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DRAIN_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> unused = loop.schedule(() -> disconnectSome(isWanted), DrainPace.PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -38,6 +38,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     final List<Channel> streams = new CopyOnWriteArrayList<>();
     final AtomicInteger tickets = new AtomicInteger();
     final AtomicInteger moveRequests = new AtomicInteger();
+    final AtomicInteger stopRequests = new AtomicInteger();
     final AtomicInteger inputEnds = new AtomicInteger();
     final AtomicLong bytesRead = new AtomicLong();
     final InetSocketAddress address;
@@ -48,6 +49,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     volatile boolean closesAtInputEnd = true;
     volatile boolean resumes = true;
     volatile boolean followsRequests = true;
+    volatile boolean followsStops = true;
 
     /** A session moves by itself after this many bytes. */
     volatile int bytesPerSession = Integer.MAX_VALUE;
@@ -135,7 +137,10 @@ final class EchoGateway implements StreamAcceptor, Closeable {
                     ctx.close();
                 }
             } else if (event == EndRequest.STOP) {
-                ctx.close();
+                stopRequests.incrementAndGet();
+                if (followsStops) {
+                    ctx.close();
+                }
             } else if (event instanceof MoveRequest) {
                 moveRequests.incrementAndGet();
                 if (followsRequests) {

@@ -29,6 +29,7 @@ abstract class FrontTestBase {
     final CountingMeters meters = new CountingMeters();
     final ConnectSettings.Builder settings = ConnectSettings.builder();
     long bufferBytes = 64 << 20;
+    Duration closeTimeout = Duration.ofMillis(100);
 
     private final long memoryBefore = PooledByteBufAllocator.DEFAULT.pinnedDirectMemory();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -58,7 +59,7 @@ abstract class FrontTestBase {
 
     Front front(LinkSecurity security, List<Integer> ports) {
         settings.eventLoops = 1;
-        settings.closeTimeout = Duration.ofMillis(100);
+        settings.closeTimeout = closeTimeout;
         settings.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
         List<String> gateways = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         Front front = with(new Front(new FrontSettings(settings.build(), gateways, security), meters, bufferBytes));

@@ -36,6 +36,13 @@ final class MovesTest extends FrontTestBase {
         return client;
     }
 
+    /** Completes the packet that the first byte has begun, and lets the gateway return a CONNACK. */
+    private static RawClient afterConnAck(RawClient client) throws IOException {
+        client.send(Bytes.bytes(0, 0x20, 0));
+        assertThat(client.receive(3)).isEqualTo("002000");
+        return client;
+    }
+
     @Test
     void bytesKeepTheirOrderThroughManyMoves() throws Exception {
         first.bytesPerSession = 10_007;
@@ -52,7 +59,8 @@ final class MovesTest extends FrontTestBase {
 
     @Test
     void answersPingsAndKeepsOtherPacketsUntilTheGatewayReturns() throws Exception {
-        RawClient client = waitingClient();
+        RawClient client = afterConnAck(clientsOfFirst(1).get(0));
+        first.stop();
         byte[] likePing = Bytes.frame(0x30, Bytes.pingReq(), new byte[200]);
         byte[] incomplete = Bytes.bytes(0x30, 9, 0xC0, 0);
 
@@ -62,14 +70,43 @@ final class MovesTest extends FrontTestBase {
         assertThat(client.receive(2)).isEqualTo("d000");
         with(new EchoGateway(SECRET, first.address.getPort()));
 
-        assertThat(client.receiveBytes(likePing.length + incomplete.length))
-                .isEqualTo(Bytes.joined(likePing, incomplete));
+        byte[] all = Bytes.joined(Bytes.pingReq(), likePing, Bytes.pingReq(), Bytes.pingReq(), incomplete);
+        assertThat(client.receiveBytes(all.length)).isEqualTo(all);
         assertEcho(client);
     }
 
     @Test
+    void answersPingsWhileASessionIsSlowToLeave() throws Exception {
+        RawClient client = afterConnAck(clientsOfFirst(1).get(0));
+        first.followsRequests = false;
+        first.run(() -> first.streams.get(0).config().setAutoRead(false));
+        first.availability = Availability.DRAINING;
+
+        client.send(Bytes.pingReq());
+
+        assertThat(client.receive(2)).isEqualTo("d000");
+    }
+
+    @Test
+    void answersPingsForAGatewayThatHangsJustAfterAMove() throws Exception {
+        RawClient client = afterConnAck(clientsOfFirst(1).get(0));
+        second.availability = Availability.READY;
+        first.stop();
+        until(() -> meters.count("mqtt_front_moves") == 1);
+        FutureTask<String> answer = new FutureTask<>(() -> {
+            client.send(Bytes.pingReq());
+            return client.receive(2);
+        });
+
+        second.run(answer);
+
+        assertThat(answer.get()).isEqualTo("d000");
+    }
+
+    @Test
     void theTicketOfAClientThatHasLeftArrivesWithItsLastBytes() throws Exception {
-        RawClient client = waitingClient();
+        RawClient client = afterConnAck(clientsOfFirst(1).get(0));
+        first.stop();
         client.send(Bytes.pingReq(), Bytes.disconnect());
         assertThat(client.receive(2)).isEqualTo("d000");
         client.reset();
@@ -79,7 +116,7 @@ final class MovesTest extends FrontTestBase {
         second.availability = Availability.READY;
 
         until(() -> second.inputEnds.get() == 1);
-        assertThat(second.bytesRead).hasValue(2);
+        assertThat(second.bytesRead).hasValue(4);
     }
 
     @Test

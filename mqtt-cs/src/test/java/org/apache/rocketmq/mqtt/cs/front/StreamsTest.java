@@ -7,8 +7,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
 import org.junit.jupiter.api.Test;
 
@@ -152,6 +154,31 @@ final class StreamsTest extends FrontTestBase {
 
         assertThat(client.isClosed()).isTrue();
         until(gateway.streams::isEmpty);
+    }
+
+    @Test
+    void aStoppingFrontAsksForEachClientAndOpensNoFurtherStream() throws Exception {
+        closeTimeout = Duration.ofMinutes(1);
+        settings.drainPerSecond = 1;
+        gateway.followsStops = false;
+        EchoGateway other = gateway();
+        other.availability = Availability.NOT_READY;
+        Front front = front(gateway, other);
+        RawClient late = socket(front);
+        List<RawClient> clients = List.of(client(front), client(front), client(front), client(front), client(front));
+        Thread stop = new Thread(front::close);
+
+        stop.start();
+        until(() -> gateway.stopRequests.get() > 0);
+        other.availability = Availability.READY;
+        late.send(Bytes.bytes(7));
+        until(() -> gateway.stopRequests.get() == clients.size());
+        gateway.streams.forEach(Channel::close);
+        stop.join();
+
+        assertThat(late.isClosed()).isTrue();
+        assertThat(other.bytesRead).hasValue(0);
+        assertThat(gateway.stopRequests).hasValue(clients.size());
     }
 
     @Test

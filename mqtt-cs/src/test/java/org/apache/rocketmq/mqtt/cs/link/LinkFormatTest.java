@@ -52,7 +52,8 @@ final class LinkFormatTest {
                 Arguments.of(LinkFrame.Signal.PAUSE, "0d"),
                 Arguments.of(LinkFrame.Signal.STAYS, "0e"),
                 Arguments.of(LinkFrame.Signal.RESUMED, "0f"),
-                Arguments.of(LinkFrame.Signal.CLOSED, "10"));
+                Arguments.of(LinkFrame.Signal.CLOSED, "10"),
+                Arguments.of(LinkFrame.Signal.STOP, "11"));
     }
 
     @ParameterizedTest

@@ -99,6 +99,20 @@ final class ServerBehindFrontTest {
     }
 
     @Test
+    void eachPacketHasItsOwnWebSocketFrame() throws Exception {
+        try (ServerUnderTest server = new ServerUnderTest();
+                Front front = front(server, TCP.withWebSocket("/mqtt"))) {
+            RawWebSocket client = new RawWebSocket(server.with(new RawClient(addressOf(front))));
+
+            client.send(Bytes.connect("c"), Bytes.pingReq(), Bytes.pingReq());
+
+            for (String packet : List.of("20020000", "d000", "d000")) {
+                assertThat(client.receiveFrame().payload()).asHexString().isEqualToIgnoringCase(packet);
+            }
+        }
+    }
+
+    @Test
     void aSessionOutlastsADrain() throws Exception {
         ConnectSettings.Builder settings = ConnectSettings.builder();
         settings.maxConnections = 1;
@@ -115,6 +129,8 @@ final class ServerBehindFrontTest {
             draining.set(false);
 
             assertThat(client.receivePublish()).isEqualTo("kept");
+            client.send(Bytes.publish("t/a", "no second PINGRESP"));
+            assertThat(client.receivePublish()).isEqualTo("no second PINGRESP");
             client.send(Bytes.disconnect());
             assertThat(client.isClosed()).isTrue();
         }

@@ -412,27 +412,6 @@ final class MoveTest {
     }
 
     @Test
-    void bothGatewaysAnswerPingsInASlowMove() {
-        TestClient device = device(true);
-        fakes.releases.shut();
-        device.fire(MoveRequest.REQUIRED);
-        device.send(publish("up/a", "1"), pingReq(), publish("up/a", "2"));
-        old.pass(Duration.ofSeconds(1));
-        assertThat(device.received()).containsExactly("PINGRESP");
-
-        fakes.releases.open();
-        fakes.claims.shut();
-        device.arriveAt(next);
-        device.send(pingReq());
-        next.pass(Duration.ofSeconds(1));
-        assertThat(device.received()).containsExactly("PINGRESP");
-
-        fakes.claims.open();
-        assertThat(watched()).containsExactly("1", "2");
-        assertThat(device.received()).isEmpty();
-    }
-
-    @Test
     void keepsTheTopicAliasesThatTheClientKnows() {
         TestClient device = old.openAtFront();
         device.send(Bytes5.connect("device", Bytes5.topicAliasMaximum(1)), Bytes5.subscribe(1, "down", 0));
