@@ -19,6 +19,11 @@ public final class Wait {
 
     /** @throws IOException if the condition does not hold within two minutes */
     public static void until(String what, Condition condition) throws IOException {
+        until(what, PAUSE_SECONDS, condition);
+    }
+
+    /** The same for a condition that is costly to check. */
+    public static void until(String what, double pauseSeconds, Condition condition) throws IOException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
         String reason;
         do {
@@ -30,7 +35,7 @@ public final class Wait {
             } catch (IOException e) {
                 reason = ": " + e.getMessage();
             }
-            Pacer.sleep(PAUSE_SECONDS);
+            Pacer.sleep(pauseSeconds);
         } while (System.nanoTime() - end < 0);
         throw new IOException("waited " + SECONDS + " s until " + what + reason);
     }

@@ -22,6 +22,9 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
 
     private static final int CATCH_UP_SECONDS = 30;
 
+    /** Frequent requests for the metrics would be a notable part of a gateway's work. */
+    private static final int SCRAPE_SECONDS = 1;
+
     interface Action {
         void run() throws IOException;
     }
@@ -63,7 +66,10 @@ record GatewayChanges(FrontCluster cluster, MqttServers front, Options options, 
         long begun = System.nanoTime();
         change.action.run();
         long done = System.nanoTime();
-        Wait.until("the gateways have equal shares", () -> isBalanced(cluster.shares(), devices.connections()));
+        Wait.until(
+                "the gateways have equal shares",
+                SCRAPE_SECONDS,
+                () -> isBalanced(cluster.shares(), devices.connections()));
         long balanced = System.nanoTime();
         Pacer.sleep(options.number("hold"));
         devices.awaitCaughtUp(CATCH_UP_SECONDS);
