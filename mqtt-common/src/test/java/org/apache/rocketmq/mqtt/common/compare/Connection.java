@@ -14,6 +14,7 @@ final class Connection {
 
     private static final int TOPIC_ALIAS_MAXIMUM = 0x22;
     private static final int NO_MATCHING_SUBSCRIBERS = 0x10;
+    private static final int PROBE_ID = 0xFFFF;
     private static final Event TAKEN_OVER = Event.unordered("DISCONNECT", "", "code=8e");
 
     /**
@@ -46,6 +47,7 @@ final class Connection {
     private boolean endAwaited;
     private int maxAliases;
     private int pings;
+    private int probes;
 
     Connection(String name, boolean mqtt5, Function<Runnable, Link> opener, Inbox inbox, Corrections corrections) {
         this.name = name;
@@ -83,6 +85,13 @@ final class Connection {
         link.flush();
     }
 
+    /** Sends a PUBREL without a message. Unlike a PINGREQ, which a front may answer, only the session answers it. */
+    void probe() {
+        probes++;
+        link.send(PacketWriter.acknowledgement(ServerPacket.PUBREL, PROBE_ID));
+        link.flush();
+    }
+
     /** The alias of a topic: negative if the server does not know it yet, 0 if none is left. */
     int alias(String topic) {
         if (aliases.contains(topic) || aliases.size() >= maxAliases) {
@@ -103,6 +112,9 @@ final class Connection {
         if (!requests.isEmpty()) {
             Request first = requests.values().iterator().next();
             return ServerPacket.name(first.answer()) + " " + first.subject();
+        }
+        if (probes > 0) {
+            return "PUBCOMP of a probe";
         }
         return pings > 0 ? "PINGRESP" : inbox.awaitsRelease() ? "PUBREL" : "";
     }
@@ -156,6 +168,10 @@ final class Connection {
     private void onAnswer(ServerPacket packet) {
         int type = packet.type();
         int packetId = packet.u16();
+        if (type == ServerPacket.PUBCOMP && packetId == PROBE_ID && probes > 0) {
+            probes--;
+            return;
+        }
         Request request = requests.get(packetId);
         if (request == null || request.answer() != type) {
             events.add(Event.unordered(ServerPacket.name(type), "of no request", ""));

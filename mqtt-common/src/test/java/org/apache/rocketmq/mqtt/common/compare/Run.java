@@ -167,7 +167,8 @@ final class Run implements AutoCloseable {
         }
         awaitDeliveries(client);
         if (client.isReading() && (step.has(Verb.CONNECT) || step.has(Verb.RESET) || step.has(Verb.STALL))) {
-            ping(client.connection()); // the server has read all acknowledgements
+            client.connection().probe();
+            awaitAnswers(client.connection()); // the server has read all acknowledgements
         }
         Connection old = client.isConnected() && step.has(Verb.CONNECT) ? client.connection() : null;
         int published = messages.size();
