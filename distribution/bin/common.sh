@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The common part of mqtt.sh, meta.sh and front.sh, in POSIX sh. The script that reads it has set INSTALL, the installation folder, and SCRIPT, its own name. For
-# run_command it has also set ROLES, its processes with the main one first, and defined usage, launch_main and, if it has the role, start_embedded.
+# run_command it has also set ROLES, its processes with the main one first, and defined usage, launch_main and, if it has the role, start_embedded
+# and use_embedded.
 
 say() { printf '%s\n' "$*"; }
 complain() { printf '%s: %s\n' "$SCRIPT" "$*" >&2; }
@@ -174,7 +175,7 @@ title() {
     case $1 in
         embedded) printf 'embedded RocketMQ' ;;
         meta) printf 'metadata member' ;;
-        *-trial) printf 'trial run' ;;
+        *-trial) printf 'writer of the class archive' ;;
         *) printf '%s' "$1" ;;
     esac
 }
@@ -452,6 +453,18 @@ stop() {
     done
 }
 
+# Ends the script if the configuration has a mistake, because a process that is stopped now would not start again.
+require_configuration() {
+    mistakes=$(
+        [ -z "$EMBEDDED" ] || use_embedded
+        run_java "$INSTALL/lib/*:$HOME_DIR/ext/*" -Dlogback.configurationFile=logback-check.xml \
+            org.apache.rocketmq.mqtt.launcher.check.ConfigurationMain "$MAIN" "$CONF" "$HOME_DIR"
+    ) && return
+    code=$?
+    say "$mistakes" >&2
+    die "the $(title "$MAIN") was not restarted, and keeps running" "$code"
+}
+
 # Whether an embedded RocketMQ runs that belongs to this script.
 has_embedded() {
     case $ROLES in
@@ -515,6 +528,7 @@ run_command() {
         start | stop | status | ready | archive) "$COMMAND" ;;
         restart)
             if has_embedded; then EMBEDDED=yes; fi
+            if running "$MAIN"; then require_configuration; fi
             stop
             start
             ;;

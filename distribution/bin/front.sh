@@ -54,4 +54,9 @@ launch_main() {
 case ${1:-} in
     backup | restore | archive) die "$1 is not a command of a front, which stores nothing (expected: mqtt.sh $1)" 64 ;;
 esac
-run_command "$@"
+run_command "$@" || exit
+case $1 in
+    start | restart)
+        show_page front /readyz >/dev/null 2>&1 || say "WARN no gateway is ready yet, so clients must wait; \"$SCRIPT status\" shows why"
+        ;;
+esac

@@ -19,6 +19,7 @@ usage: mqtt.sh check
     --foreground  does not return, logs to the terminal, and ends with exit code 0 after SIGTERM or Ctrl-C
                   (for containers and service managers)
   stop          stops the gateway, and returns when it has ended
+  restart       stops and starts it, unless the configuration has a mistake
   status        shows the state of the gateway and its cluster; exit code 0 if the gateway runs, 3 otherwise
   ready         exit code 0 if clients can use the gateway, 1 if not, 3 if it does not run
   archive       writes an archive of the loaded classes, with which the gateway starts faster (Java 25 and later: an AOT
@@ -77,12 +78,23 @@ light_queues_in_rocksdb() {
     esac
 }
 
-# Starts the embedded RocketMQ unless it runs. STARTED is then its process id; the caller has to wait for it, and to stop it when the gateway fails or ends.
-start_embedded() {
+# Sets port, and the variables of a gateway beside the embedded RocketMQ.
+use_embedded() {
     port=${MQTT_EMBEDDED_NAMESRV_PORT:-9876}
     if running embedded; then
         port=$(arguments_of "$PID" | sed 's/.* --namesrv-port \([0-9]*\) .*/\1/') # the variable may have changed since its start
-    else
+    fi
+    export MQTT_NAME_SERVER_TIMEOUT_MS="${MQTT_NAME_SERVER_TIMEOUT_MS:-60000}"
+    # The gateway connects when this file exists. Before that, another RocketMQ may listen on the port.
+    MQTT_EMBEDDED_READY_FILE=$(ready_file embedded)
+    # The gateway accepts all clients if MQTT_EMBEDDED is set and no authentication is configured.
+    export MQTT_NAMESRV_ADDR="127.0.0.1:$port" MQTT_BIND_ADDRESS=127.0.0.1 MQTT_EMBEDDED=yes MQTT_EMBEDDED_READY_FILE
+}
+
+# Starts the embedded RocketMQ unless it runs. STARTED is then its process id; the caller has to wait for it, and to stop it when the gateway fails or ends.
+start_embedded() {
+    use_embedded
+    if ! running embedded; then
         [ -d "$INSTALL/lib-embedded" ] || die "--embedded: $INSTALL/lib-embedded is missing (expected: the full distribution)"
         launch embedded "$INSTALL/lib-embedded/*" \
             "$(newer_java_options) $(common_options embedded) ${MQTT_EMBEDDED_JAVA_OPTS:--Xms512m -Xmx512m}" \
@@ -96,11 +108,6 @@ start_embedded() {
             --ready-file "$(ready_file embedded)"
         STARTED=$PID
     fi
-    export MQTT_NAME_SERVER_TIMEOUT_MS="${MQTT_NAME_SERVER_TIMEOUT_MS:-60000}"
-    # The gateway connects when this file exists. Before that, another RocketMQ may listen on the port.
-    MQTT_EMBEDDED_READY_FILE=$(ready_file embedded)
-    # The gateway accepts all clients if MQTT_EMBEDDED is set and no authentication is configured.
-    export MQTT_NAMESRV_ADDR="127.0.0.1:$port" MQTT_BIND_ADDRESS=127.0.0.1 MQTT_EMBEDDED=yes MQTT_EMBEDDED_READY_FILE
 }
 
 if [ "$*" = check ]; then

@@ -60,7 +60,8 @@ final class FrontStartTest {
         String script = "home/bin/front.sh";
         keys.put("MQTT_FRONT_JAVA_OPTS", "-Xmx64m -XX:TieredStopAtLevel=1 -verbose:class");
         try {
-            assertThat(installed.run(script, keys, "start").output()).contains("ready: front tcp://127.0.0.1:");
+            assertThat(installed.run(script, keys, "start").output())
+                    .contains("ready: front tcp://127.0.0.1:", "WARN no gateway is ready yet");
             assertThat(installed.run(script, keys, "ready")).isEqualTo(new Outcome(1, "no gateway is ready\n"));
         } finally {
             installed.run(script, keys, "stop");

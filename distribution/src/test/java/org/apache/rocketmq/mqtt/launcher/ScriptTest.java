@@ -71,6 +71,11 @@ final class ScriptTest {
                     MqttException.REASON_CODE_FAILED_AUTHENTICATION);
         }
 
+        Outcome refused = installed.run(Installation.GATEWAY, Map.of("MQTT_MAX_CONN", "lots"), "restart");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.output()).contains("MQTT_MAX_CONN: lots (expected: ", "the gateway was not restarted");
+        assertThat(gateway.isAlive()).isTrue();
+
         script.destroy();
 
         assertThat(script.waitFor(1, TimeUnit.MINUTES)).isTrue();
@@ -228,7 +233,8 @@ final class ScriptTest {
                     Files.createDirectory(home.resolve("run")).resolve("gateway-trial.pid"), trial.pid() + "\n");
 
             assertThat(installed.mqtt("stop"))
-                    .isEqualTo(new Outcome(0, "not running\nthe trial run (pid " + trial.pid() + ") is stopped\n"));
+                    .isEqualTo(new Outcome(
+                            0, "not running\nthe writer of the class archive (pid " + trial.pid() + ") is stopped\n"));
         } finally {
             trial.destroyForcibly();
         }
@@ -300,6 +306,11 @@ final class ScriptTest {
         assertThat(start(Installation.MEMBER, self).output()).contains("already running");
         assertThat(member("status").output()).contains("metadata member: running (pid ", "sessions=0");
         assertThat(installed.mqtt("status").output()).isEqualTo("gateway: not running\n");
+
+        assertThat(installed.run(Installation.MEMBER, self, "restart").output()).contains("is stopped", "ready: meta ");
+        Outcome refused = member("restart");
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.output()).contains("selfAddress: not set", "keeps running");
 
         assertThat(member("stop").output()).contains("is stopped");
         assertThat(member("status")).isEqualTo(new Outcome(3, "metadata member: not running\n"));

@@ -20,7 +20,7 @@ public final class CheckMain {
 
     private static final int PASSED = 0;
     private static final int TO_BE_CHANGED = 1;
-    private static final int CONFIGURATION = 2;
+    static final int CONFIGURATION = 2;
     private static final int UNREACHABLE = 4;
     private static final int USAGE = 64;
 
@@ -44,7 +44,7 @@ public final class CheckMain {
             return CONFIGURATION;
         }
         settings.warnings().forEach(out::println);
-        if (!settings.acl().file().map(file -> checkRules(file, out)).orElse(true)) {
+        if (!checkRules(settings, out)) {
             return CONFIGURATION;
         }
         if (settings.ownStore().isPresent()) {
@@ -70,6 +70,10 @@ public final class CheckMain {
     }
 
     /** Prints the errors or warnings, and returns whether a gateway would start with the rules. */
+    static boolean checkRules(Settings settings, PrintStream out) {
+        return settings.acl().file().map(file -> checkRules(file, out)).orElse(true);
+    }
+
     private static boolean checkRules(Path file, PrintStream out) {
         try {
             RuleAuthorizer.check(file).warningTexts().forEach(out::println);

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher.check;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
+import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;
+import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+
+/**
+ * Reads the configuration as a start would, before {@code restart} stops a process. It opens no port and asks no server.
+ * Prints the mistakes, and then exits with 2.
+ */
+public final class ConfigurationMain {
+
+    private ConfigurationMain() {}
+
+    /** @param args the role in the scripts, the folder of the configuration, and the home folder */
+    public static void main(String[] args) {
+        boolean isRight = isRight(args[0], Path.of(args[1]), Path.of(args[2]), System.getenv());
+        System.exit(isRight ? 0 : CheckMain.CONFIGURATION);
+    }
+
+    private static boolean isRight(String role, Path configuration, Path home, Map<String, String> environment) {
+        try {
+            if (role.equals("gateway")) {
+                return CheckMain.checkRules(Settings.load(configuration, home, environment), System.out);
+            }
+            Object unused = role.equals("front")
+                    ? FrontProcessSettings.load(configuration, home, environment)
+                    : MemberSettings.load(configuration, home, environment);
+            return true;
+        } catch (ConfigurationException e) {
+            e.faults().forEach(System.out::println);
+            return false;
+        }
+    }
+}
