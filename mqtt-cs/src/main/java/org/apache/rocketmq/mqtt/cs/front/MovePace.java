@@ -11,7 +11,7 @@ final class MovePace {
     static final int FEWEST = 8;
 
     /** Leaves room for outliers in a pause of one second. */
-    private static final long QUICK_NANOS = Duration.ofMillis(400).toNanos();
+    private static final long QUICK_NANOS = Duration.ofMillis(200).toNanos();
 
     /** With these two, the pace settles where one of five moves is not quick. */
     private static final double GROWTH = 0.125;

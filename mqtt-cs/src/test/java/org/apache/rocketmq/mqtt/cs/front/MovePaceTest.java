@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MovePaceTest {
     @ParameterizedTest
-    @CsvSource({"10, 8, 8", "200, 75, 80", "10000, 128, 128"})
+    @CsvSource({"10, 8, 8", "200, 35, 40", "10000, 128, 128"})
     void followsTheRateOfTheGateway(int arrivalsPerSecond, int fewest, int most) {
         MovePace pace = new MovePace(128);
 
