@@ -188,7 +188,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         }
     }
 
-    /** An answer earns the gateway the credit that its own, dropped one does not. */
+    /** These bytes count towards the gateway's credit, in place of its dropped PINGRESP. */
     void answerPingsSince(long nanos) {
         if (pings.areDueSince(nanos) && channel.isWritable()) {
             writeToSocket(pings.answer());

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.LinkHandler;
@@ -31,7 +32,7 @@ final class GatewayLink extends LinkHandler {
     private final GatewayStates.Entry status;
     private final Map<Integer, ClientHandler> streams = new HashMap<>();
 
-    /** The streams whose tickets the gateway has not resumed yet. */
+    /** The streams with a ticket that the gateway has not resumed yet. */
     private final Set<Integer> arriving = new HashSet<>();
 
     /** The streams that were asked to move, with the time of the request. */
@@ -139,15 +140,7 @@ final class GatewayLink extends LinkHandler {
 
     /** The gateway closes these clients as if it stopped itself, with the delay of their wills. Returns their number. */
     int requestStops(int most) {
-        int asked = 0;
-        while (asked < most && !candidates.isEmpty()) {
-            int stream = candidates.remove();
-            if (streams.containsKey(stream)) {
-                asked++;
-                output().send(stream, LinkFrame.Signal.STOP);
-            }
-        }
-        return asked;
+        return askCandidates(most, (stream, client) -> output().send(stream, LinkFrame.Signal.STOP));
     }
 
     private void proceed() {
@@ -170,19 +163,26 @@ final class GatewayLink extends LinkHandler {
         if (candidates.isEmpty() && !availability.isDraining()) {
             chooseCandidates();
         }
+        LinkFrame request = availability.isDraining() ? LinkFrame.Signal.MOVE : LinkFrame.Signal.MOVE_IF_EASY;
+        askCandidates(most, (stream, client) -> {
+            router.moving.begin(client, router.loop.now());
+            leaving.put(stream, router.loop.now());
+            output().send(stream, request);
+        });
+    }
+
+    /** Takes the next candidates that have not ended, and returns their number. */
+    private int askCandidates(int most, BiConsumer<Integer, ClientHandler> ask) {
         int asked = 0;
         while (asked < most && !candidates.isEmpty()) {
             int stream = candidates.remove();
             ClientHandler client = streams.get(stream);
             if (client != null) {
                 asked++;
-                router.moving.begin(client, router.loop.now());
-                leaving.put(stream, router.loop.now());
-                output().send(
-                                stream,
-                                availability.isDraining() ? LinkFrame.Signal.MOVE : LinkFrame.Signal.MOVE_IF_EASY);
+                ask.accept(stream, client);
             }
         }
+        return asked;
     }
 
     /** Notices silence, and forgets slow moves. */
