@@ -58,9 +58,7 @@ record DurableState(
                         meters,
                         scheduler);
             }
-            if (choice.holdsFeatures()) {
-                metadata.holdFeatures();
-            }
+            metadata.stayCompatibleWith(choice.compatibleWith());
             metadata.onFailure(Launch::broken);
             Launch.step(where(choice));
             metadata.start(choice.patience());

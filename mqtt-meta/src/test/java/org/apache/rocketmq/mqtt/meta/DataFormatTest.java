@@ -47,7 +47,7 @@ final class DataFormatTest {
 
     @Test
     void folderIsClosedToTheEarlierReleaseWhenFeaturesAreNotHeldAnyMore() throws Exception {
-        try (Metadata held = start(true)) {
+        try (Metadata held = start("d44a9946")) {
             assertThat(Feature.values()).noneMatch(held.nodes()::allSupport);
             assertThat(held.sessions().storesSentAhead()).isFalse();
             assertThat(retainOverHttp(held))
@@ -57,14 +57,14 @@ final class DataFormatTest {
         UUID group = idAsTheEarlierReleaseReadsIt();
         assertThat(directory.resolve("raft/" + group)).isDirectory();
 
-        try (Metadata free = start(false)) {
+        try (Metadata free = start("none")) {
             assertThat(Feature.values()).allMatch(free.nodes()::allSupport);
             assertThat(free.sessions().storesSentAhead()).isTrue();
             assertThat(retainOverHttp(free)).isPositive();
         }
         assertThatThrownBy(this::idAsTheEarlierReleaseReadsIt).hasMessageEndingWith("needs a later release");
 
-        try (Metadata tooLate = start(true)) {
+        try (Metadata tooLate = start("d44a9946")) {
             assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
         }
         MembershipAdmin.reset(separateMember());
@@ -72,38 +72,53 @@ final class DataFormatTest {
     }
 
     @Test
+    void folderStaysOpenToRelease9dc8cae3WhileTheGatewayIsCompatibleWithIt() throws Exception {
+        try (Metadata held = start("9dc8cae3")) {
+            assertThat(Feature.values())
+                    .filteredOn(each -> !held.nodes().allSupport(each))
+                    .containsExactly(Feature.FLEETS);
+        }
+        assertThat(directory.resolve("group")).content().contains("format=3");
+
+        start("none").close();
+        assertThat(directory.resolve("group")).content().contains("format=4");
+
+        try (Metadata tooLate = start("9dc8cae3")) {
+            assertThat(Feature.values()).allMatch(tooLate.nodes()::allSupport);
+        }
+    }
+
+    @Test
     void folderOfALaterReleaseIsRefusedWithoutAChange() throws Exception {
-        start(false).close();
+        start("none").close();
         Path file = directory.resolve("group");
-        Files.writeString(file, Files.readString(file).replace("format=3", "format=4"));
+        Files.writeString(file, Files.readString(file).replace("format=4", "format=5"));
         Map<Path, Integer> before = contents();
 
         assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("format 4 of a later release (expected: at most 3)");
-        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 4");
+                .hasMessageContaining("format 5 of a later release (expected: at most 4)");
+        assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 5");
 
         assertThat(contents()).isEqualTo(before);
     }
 
     @Test
     void logThatAFailedStartOfTheFirstReleaseHasLeftIsMovedAway() throws Exception {
-        try (Metadata first = start(false)) {
+        try (Metadata first = start("none")) {
             assertThat(hasSession(first)).isFalse();
         }
         Path stray = Files.createDirectory(directory.resolve("raft/6d717474-6d65-4a61-8000-000000000001"));
 
-        try (Metadata second = start(false)) {
+        try (Metadata second = start("none")) {
             assertThat(hasSession(second)).isTrue();
         }
         assertThat(stray).doesNotExist();
     }
 
-    private Metadata start(boolean holdsFeatures) throws IOException, InterruptedException {
+    private Metadata start(String compatibleWith) throws IOException, InterruptedException {
         Metadata node = Metadata.embedded(MetaSettings.alone(directory), "node-1", "", new CountingMeters(), scheduler);
-        if (holdsFeatures) {
-            node.holdFeatures();
-        }
+        node.stayCompatibleWith(compatibleWith);
         node.start(Duration.ofSeconds(60));
         return node;
     }

@@ -122,7 +122,7 @@ public record Settings(
      * @param patience how long to wait for the metadata at start
      * @param nodeName of this gateway; empty: the gateway generates a name and keeps it in {@code nodeDirectory}
      * @param nodeDirectory folder of this gateway only
-     * @param holdsFeatures whether only formats of the earlier release are used
+     * @param compatibleWith the earlier release whose formats are used, or {@code none}
      */
     public record MetadataChoice(
             List<String> members,
@@ -131,7 +131,19 @@ public record Settings(
             Duration patience,
             String nodeName,
             Path nodeDirectory,
-            boolean holdsFeatures) {
+            String compatibleWith) {
+
+        /** @param holdsFeatures whether only formats of release d44a9946 are used */
+        public MetadataChoice(
+                List<String> members,
+                MetaSettings own,
+                Optional<TlsFiles> tls,
+                Duration patience,
+                String nodeName,
+                Path nodeDirectory,
+                boolean holdsFeatures) {
+            this(members, own, tls, patience, nodeName, nodeDirectory, holdsFeatures ? "d44a9946" : "none");
+        }
 
         /** Uses all formats that the other gateways support. */
         public MetadataChoice(
@@ -142,6 +154,11 @@ public record Settings(
                 String nodeName,
                 Path nodeDirectory) {
             this(members, own, tls, patience, nodeName, nodeDirectory, false);
+        }
+
+        /** Whether only formats of an earlier release are used. */
+        public boolean holdsFeatures() {
+            return !compatibleWith.equals("none");
         }
 
         public boolean isInside() {
@@ -254,7 +271,7 @@ public record Settings(
                 checked.get(ClusterKeys.META_TIMEOUT),
                 checked.get(ClusterKeys.NODE_NAME),
                 checked.resolve(checked.get(ClusterKeys.NODE_DIRECTORY)),
-                !checked.get(ClusterKeys.COMPATIBLE_WITH).equals("none"));
+                checked.get(ClusterKeys.COMPATIBLE_WITH));
     }
 
     private static EventPublisher.Settings events(Validation checked) {

@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -136,11 +137,16 @@ public final class Metadata implements AutoCloseable {
     }
 
     /**
-     * Keeps this node and its cluster from using formats that the earlier release cannot read. Call this before the
+     * Keeps this node and its cluster from using formats that an earlier release cannot read. Call this before the
      * start. It has no effect if the cluster already uses them.
      */
+    public void stayCompatibleWith(String release) {
+        lease.offerOnly(Feature.compatibleWith(release));
+    }
+
+    /** {@linkplain #stayCompatibleWith Stays compatible with} release d44a9946. */
     public void holdFeatures() {
-        lease.holdFeatures();
+        stayCompatibleWith("d44a9946");
     }
 
     /** Registers a listener before the start for failures that need a restart. Any thread calls it, once or more. */

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -26,8 +26,7 @@ final class NodeLease implements AutoCloseable {
     /** No earlier process is known to have stopped. */
     private static final String NONE = "";
 
-    private static final Set<String> FEATURES =
-            Stream.of(Feature.values()).map(Feature::name).collect(Collectors.toUnmodifiableSet());
+    private static final Set<String> FEATURES = namesOf(EnumSet.allOf(Feature.class));
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLease.class);
 
@@ -78,9 +77,13 @@ final class NodeLease implements AutoCloseable {
         this.renewal = scheduler.every(Math.max(20, leaseMillis / 3), this::renew);
     }
 
-    /** Joins like a node of the earlier release, unless the cluster already uses features. */
-    void holdFeatures() {
-        features = Set.of();
+    /** Joins like a node of an earlier release, unless the cluster already uses other features. */
+    void offerOnly(Set<Feature> offered) {
+        features = namesOf(offered);
+    }
+
+    private static Set<String> namesOf(Set<Feature> features) {
+        return features.stream().map(Feature::name).collect(Collectors.toUnmodifiableSet());
     }
 
     /** Lets the member in this process keep the lease, so that late renewals cannot end it. */
@@ -113,7 +116,7 @@ final class NodeLease implements AutoCloseable {
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
     CompletionStage<Outcome> join(String gone) {
         return sendJoin(gone).thenCompose(outcome -> {
-            if (features.isEmpty() && outcome.result() instanceof Result.Refused) {
+            if (!features.equals(FEATURES) && outcome.result() instanceof Result.Refused) {
                 LOG.warn("compatibleWith has no effect, because the cluster already uses newer formats node={}", node);
                 features = FEATURES;
                 return sendJoin(gone);

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
+import java.util.Set;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+
 /**
- * The versions of the stored metadata as a whole. It keeps the first one until a gateway with features joins, so an
+ * The versions of the stored metadata as a whole. It keeps its version until a gateway with newer features joins, so an
  * operator can go back to the earlier release until then.
  */
 public final class DataFormat {
@@ -10,12 +13,23 @@ public final class DataFormat {
     /** All rows and log entries are readable for release d44a9946. */
     public static final int PLAIN = 2;
 
-    /** A gateway with features has joined. */
+    /** A gateway with features has joined. Release 9dc8cae3 can read this. */
     public static final int WITH_FEATURES = 3;
 
-    public static final int NEWEST = WITH_FEATURES;
+    /** A gateway with {@link Feature#FLEETS} has joined. */
+    public static final int WITH_FLEETS = 4;
+
+    public static final int NEWEST = WITH_FLEETS;
 
     private DataFormat() {}
+
+    /** The format that a gateway with these features needs. */
+    static int neededFor(Set<String> features) {
+        if (features.contains(Feature.FLEETS.name())) {
+            return WITH_FLEETS;
+        }
+        return features.isEmpty() ? PLAIN : WITH_FEATURES;
+    }
 
     /** Data of a later release, which must not be treated as damaged. */
     public static final class TooNewException extends RuntimeException {

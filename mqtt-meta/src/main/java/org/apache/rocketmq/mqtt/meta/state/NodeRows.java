@@ -81,9 +81,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
                 Table.NODES,
                 Keys.of(node),
                 new NodeRow(incarnation, transaction.nowMillis, sender, peerAddress, command.features()));
-        if (!command.features().isEmpty()) {
-            transaction.head.format = Math.max(transaction.head.format, DataFormat.WITH_FEATURES);
-        }
+        transaction.head.format = Math.max(transaction.head.format, DataFormat.neededFor(command.features()));
         useCommonFeatures(all());
         transaction.affectsPolls = true; // completes the poll of the node, which then learns that it has joined
         return Result.DONE;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port.internal;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /**
  * A format that gateways of earlier releases cannot read. A gateway uses it only while all live gateways support it. From
  * then on, the metadata refuses gateways without it. The metadata stores the names, so they must never change.
@@ -32,9 +35,23 @@ public enum Feature {
     /** Gateways know named queues, and the metadata keeps their sessions as long as they ask. */
     NAMED_QUEUES,
     /** The metadata parks sessions, and delays the wills of drained clients. */
-    PLANNED_RESTARTS;
+    PLANNED_RESTARTS,
+
+    /** The formats for large fleets: all that release 9dc8cae3 lacks. */
+    FLEETS;
 
     /** Why something is refused that needs a feature. */
     public static final String NOT_YET =
             "not available during an upgrade (expected: all gateways have this release, and compatibleWith=none)";
+
+    /** The features that a gateway may use with a value of the key {@code compatibleWith}. */
+    public static Set<Feature> compatibleWith(String release) {
+        return switch (release) {
+            case "none" -> EnumSet.allOf(Feature.class);
+            case "9dc8cae3" -> EnumSet.range(REFERENCES, PLANNED_RESTARTS);
+            case "d44a9946" -> EnumSet.noneOf(Feature.class);
+            default ->
+                throw new IllegalArgumentException("release: " + release + " (expected: none, 9dc8cae3 or d44a9946)");
+        };
+    }
 }
