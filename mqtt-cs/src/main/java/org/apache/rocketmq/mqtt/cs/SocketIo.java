@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -31,5 +33,10 @@ public final class SocketIo {
                 threads,
                 new DefaultThreadFactory(threadName),
                 EPOLL ? HalfClosureEpoll.newFactory() : NioIoHandler.newFactory());
+    }
+
+    /** Limits the bytes that wait in the kernel for each accepted socket, beside those on their way. Needs epoll. */
+    public static ServerBootstrap limitUnsent(ServerBootstrap bootstrap, long bytes) {
+        return EPOLL ? bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes) : bootstrap;
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 
@@ -11,6 +12,13 @@ class SocketOfTest extends EmbeddedChannel {
 
     void stopReading() {
         full = true;
+    }
+
+    /** Takes some of the bytes that wait, after {@link #stopReading}. */
+    void read(int bytes) {
+        ByteBuf waiting = (ByteBuf) unsafe().outboundBuffer().current();
+        unsafe().outboundBuffer().removeBytes(Math.min(bytes, waiting.readableBytes()));
+        flush();
     }
 
     @Override

@@ -173,6 +173,11 @@ public final class TestClient {
         channel.stopReading();
     }
 
+    /** Reads and discards up to so many bytes, after {@link #stopReading}. */
+    public void read(int bytes) {
+        channel.read(bytes);
+    }
+
     /** Tells the connection an event, as other parts of the gateway do. */
     public void fire(Object event) {
         ConformanceRun.needsFakes();

@@ -126,8 +126,10 @@ final class ApiTest extends ApiFixture {
         client.toAsync().publishes(MqttGlobalPublishFilter.ALL, reader, true);
         String message = publish(topic, "unread");
         String path = "/clients/" + id + "/deadletters";
-        await().atMost(PATIENCE_SECONDS, SECONDS)
-                .until(() -> !get(path).getAsJsonArray("items").isEmpty());
+        await().atMost(PATIENCE_SECONDS, SECONDS).until(() -> {
+            client.publishWith().topic(topic + "/alive").send(); // a dead link makes no dead letter
+            return !get(path).getAsJsonArray("items").isEmpty();
+        });
         JsonObject letter = get(path).getAsJsonArray("items").get(0).getAsJsonObject();
         assertThat(letter.getAsJsonObject("message").get("topic").getAsString()).isEqualTo(topic);
 

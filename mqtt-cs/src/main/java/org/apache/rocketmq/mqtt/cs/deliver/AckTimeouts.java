@@ -2,40 +2,101 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.concurrent.Future;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the messages that a connected receiver does not acknowledge in time.
+ * Finds the messages that a connected receiver does not acknowledge in time. Checks at a fixed interval.
  *
- * <p>Checks at a fixed interval. The messages of the last check time out if the client has acknowledged nothing since:
- * one to two intervals after its last acknowledgement. So a slow client that makes progress gets nothing twice. Only a
- * message that it skips, by acknowledging later ones, times out all the same, after {@value #MAX_SKIPPED_CHECKS}
- * intervals. Event loop only; ends with the session.
+ * <p>Time alone cannot tell a skipped message from a slow or dead link. So no time counts while the client acknowledges
+ * earlier messages, reads, or sends a long packet, and a {@link Wait} has the facts for the decision. Event loop only; ends
+ * with the session.
  */
 final class AckTimeouts {
-
-    /** High, because a worker with several threads finishes short jobs before a long one. */
+    /** For a client that goes on. High, because a worker with several threads finishes short jobs before a long one. */
     private static final int MAX_SKIPPED_CHECKS = 10;
+
+    /** The buffers of kernels and proxies hide how far a client has read, so a message gets more time for its size. */
+    private static final int BYTES_PER_CHECK = 16 << 10;
+
+    private static final int MAX_DELAY_CHECKS = 32;
 
     private final DeliveryContext context;
     private final Inflight inflight;
-    private final Consumer<Delivery> onTimeout;
+    private final Consumer<List<Wait>> onTimeout;
     private final Runnable onStall;
 
-    private List<Delivery> lastCheck = List.of();
-    private long acknowledgementsAtLastCheck;
-    /** How many checks have found each skipped message, by packet id. */
-    private Map<Integer, Integer> skipped = Map.of();
+    /** The messages of the last check by packet id, in the order in which they were sent. */
+    private Map<Integer, Wait> waits = Map.of();
 
+    private long acknowledgementsAtLastCheck;
+    private LinkActivity activity = LinkActivity.NONE;
     private @Nullable Future<?> timer;
 
-    /** @param onStall called after the time-outs of a check that found no acknowledgement at all */
-    AckTimeouts(DeliveryContext context, Inflight inflight, Consumer<Delivery> onTimeout, Runnable onStall) {
+    /** The wait for the acknowledgement of one message. */
+    static final class Wait {
+        final Delivery delivery;
+        private final int transferChecks;
+
+        /** How often the message was sent again with its packet id. */
+        int repeats;
+
+        /** Whether the client has acknowledged a later message, so that it has certainly received this one. */
+        boolean isSkipped;
+
+        /** Checks at which the acknowledgement could have been there. */
+        private int checks;
+
+        /** The first of these checks that found a packet of the client; 0 if none has. */
+        private int aliveAtCheck;
+
+        private Wait(Delivery delivery, int transferChecks) {
+            this.delivery = delivery;
+            this.transferChecks = transferChecks;
+        }
+
+        /** Whether the link has worked meanwhile. A link that returns may bring a ping just before the acknowledgement. */
+        boolean isIgnored() {
+            return aliveAtCheck > 0 && (isSkipped || aliveAtCheck < checks);
+        }
+
+        /** The pause doubles with each repeat. */
+        boolean isRepeatDue() {
+            return lateChecks() > Math.min(MAX_DELAY_CHECKS, Math.pow(2, repeats));
+        }
+
+        void repeated() {
+            repeats++;
+            restart();
+        }
+
+        private void restart() {
+            checks = 0;
+            aliveAtCheck = 0;
+        }
+
+        private int lateChecks() {
+            return isSkipped && repeats == 0 ? checks : checks - transferChecks;
+        }
+
+        private void count(boolean isAlive) {
+            checks++;
+            if (isAlive && aliveAtCheck == 0 && lateChecks() > 0) {
+                aliveAtCheck = checks;
+            }
+        }
+    }
+
+    /**
+     * @param onTimeout gets the late messages at each check, in the order in which they were sent
+     * @param onStall called after that if the client has stopped to acknowledge
+     */
+    AckTimeouts(DeliveryContext context, Inflight inflight, Consumer<List<Wait>> onTimeout, Runnable onStall) {
         this.context = context;
         this.inflight = inflight;
         this.onTimeout = onTimeout;
@@ -49,6 +110,12 @@ final class AckTimeouts {
         }
     }
 
+    void noticed(LinkActivity latest) {
+        if (latest.compareTo(activity) > 0) {
+            activity = latest;
+        }
+    }
+
     void close() {
         if (timer != null) {
             timer.cancel(false);
@@ -57,32 +124,57 @@ final class AckTimeouts {
 
     private void check() {
         timer = null;
-        List<Delivery> unchanged =
-                lastCheck.stream().filter(inflight::isUnchanged).toList();
-        if (inflight.acknowledgements() != acknowledgementsAtLastCheck) {
-            checkSkipped(unchanged.stream().filter(inflight::isSkipped).toList());
-        } else if (!unchanged.isEmpty() && !context.output.mayHaveUnreadAcknowledgements()) {
-            skipped = Map.of();
-            unchanged.forEach(onTimeout);
-            onStall.run();
+        List<Wait> unchanged = waits.values().stream()
+                .filter(wait -> inflight.isUnchanged(wait.delivery))
+                .toList();
+        unchanged.forEach(wait -> wait.isSkipped = inflight.isSkipped(wait.delivery));
+        if (inflight.acknowledgements() != acknowledgementsAtLastCheck || activity == LinkActivity.READING) {
+            checkBusy(unchanged);
+        } else if (activity != LinkActivity.SENDING && !context.output.mayHaveUnreadAcknowledgements()) {
+            checkIdle(unchanged);
         }
         acknowledgementsAtLastCheck = inflight.acknowledgements();
-        lastCheck = inflight.snapshot();
-        if (!lastCheck.isEmpty()) {
+        activity = LinkActivity.NONE;
+        updateWaits();
+        if (!waits.isEmpty()) {
             start();
         }
     }
 
-    private void checkSkipped(List<Delivery> deliveries) {
-        Map<Integer, Integer> before = skipped;
-        skipped = deliveries.isEmpty() ? Map.of() : new HashMap<>();
-        for (Delivery delivery : deliveries) {
-            int checks = before.getOrDefault(delivery.packetId(), 0) + 1;
-            if (checks < MAX_SKIPPED_CHECKS) {
-                skipped.put(delivery.packetId(), checks);
+    private void checkBusy(List<Wait> unchanged) {
+        for (Wait wait : unchanged) {
+            if (wait.isSkipped) {
+                wait.count(true);
             } else {
-                onTimeout.accept(delivery);
+                wait.restart();
             }
+        }
+        onTimeout.accept(unchanged.stream()
+                .filter(wait -> wait.lateChecks() >= MAX_SKIPPED_CHECKS)
+                .toList());
+    }
+
+    private void checkIdle(List<Wait> unchanged) {
+        unchanged.forEach(wait -> wait.count(activity == LinkActivity.PACKET));
+        // a small message is not late while a large one before it may be on its way
+        List<Wait> late =
+                unchanged.stream().takeWhile(wait -> wait.lateChecks() > 0).toList();
+        boolean isStalled = !late.isEmpty()
+                && (late.size() == inflight.size() || late.stream().anyMatch(wait -> !wait.isSkipped));
+        onTimeout.accept(late);
+        if (isStalled) {
+            onStall.run();
+        }
+    }
+
+    private void updateWaits() {
+        int transferChecks = Math.min(MAX_DELAY_CHECKS, context.output.takeLargestSent() / BYTES_PER_CHECK);
+        Map<Integer, Wait> before = waits;
+        waits = inflight.size() == 0 ? Map.of() : new LinkedHashMap<>();
+        for (Delivery delivery : inflight.all()) {
+            Wait known = before.get(delivery.packetId());
+            boolean isKnown = known != null && inflight.isUnchanged(known.delivery);
+            waits.put(delivery.packetId(), isKnown ? known : new Wait(delivery, transferChecks));
         }
     }
 }

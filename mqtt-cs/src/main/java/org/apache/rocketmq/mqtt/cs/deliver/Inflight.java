@@ -23,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * The messages of QoS 1 and 2 that one session was sent and has not acknowledged, by packet id. Holds up to one window
  * of messages, and those that a resumed session had in flight. Event loop only.
  *
- * <p>A message that the client does not acknowledge in time makes room in the window ({@link InflightWindow}): one of QoS
- * 2 is <i>overdue</i>, stays in flight and no longer counts. One of QoS 1 is <i>moved</i> to the client's retry queue,
- * and its packet id stays reserved.
+ * <p>A message that the client ignores makes room in the window ({@link InflightWindow}). An <i>overdue</i> one stays in
+ * flight and no longer counts. A <i>moved</i> one is in the client's retry queue, and its packet id stays reserved.
  */
 final class Inflight {
 
@@ -188,13 +187,6 @@ final class Inflight {
         return deliveries.values().stream()
                 .filter(sent -> sent.atMillis != 0)
                 .collect(Collectors.toMap(sent -> sent.delivery.packetId(), Sent::atMillis));
-    }
-
-    /** The messages in flight that are not overdue. */
-    List<Delivery> snapshot() {
-        return all().stream()
-                .filter(delivery -> !overdue.containsKey(delivery.packetId()))
-                .toList();
     }
 
     /** Whether the client has sent no acknowledgement for the message since the caller got this object. */

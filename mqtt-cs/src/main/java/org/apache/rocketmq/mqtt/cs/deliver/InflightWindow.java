@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,8 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
+import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * The messages of QoS 1 and 2 that a session has sent, from their packet id to their last acknowledgement. Limits their
  * number, stores their state, and sends them again when the session resumes.
  *
- * <p>A message that is not acknowledged in time must not block the window. One of QoS 1 goes back to its group, or to
- * the {@link RetryQueue}. One of QoS 2 stays in flight, because only its packet id prevents a duplicate, but does not
- * count any more. Event loop only; ends with the session.
+ * <p>A late message of a group goes back to it. Others stay in flight, which keeps their order whatever the link does;
+ * if the client ignores them, they do not count for the window. Only a message of QoS 1 that the client has skipped leaves
+ * for the {@link RetryQueue}. Event loop only; ends with the session.
  */
 final class InflightWindow {
 
@@ -208,27 +211,57 @@ final class InflightWindow {
         }
     }
 
-    private void timedOut(Delivery delivery) {
-        if (groups.timedOut(delivery.packetId()) || !context.receiver.repeatsOnSameConnection()) {
-            return;
+    void noticed(LinkActivity activity) {
+        if (timeouts != null) {
+            timeouts.noticed(activity);
         }
-        if (delivery.qos() == Qos.EXACTLY_ONCE
-                || ReplayFilter.isSourceOf(delivery.source())) { // a copy has no position
-            boolean inMemory = delivery.source() instanceof Delivery.Held;
-            if (!inMemory && inflight().markOverdue(delivery)) {
-                context.meters.overdueQos2.increment();
-                LOG.debug("client={} delivery={} is overdue", context.receiver.id(), delivery);
-                onRoom.run();
+    }
+
+    private void timedOut(List<Wait> late) {
+        List<Wait> repeats = new ArrayList<>(0);
+        List<Integer> unsent = resender == null ? List.of() : resender.unsentIds();
+        for (Wait wait : late) {
+            Delivery delivery = wait.delivery;
+            if (groups.timedOut(delivery.packetId())
+                    || !context.receiver.repeatsOnSameConnection()
+                    || unsent.contains(delivery.packetId())) {
+                continue;
             }
-        } else if (inflight().canMove()) {
-            onRetry.run();
-            retries().move(delivery);
+            boolean mayRepeat = delivery.qos() == Qos.AT_LEAST_ONCE
+                    && !ReplayFilter.isSourceOf(delivery.source()); // a copy has no position
+            if (mayRepeat && wait.isSkipped && wait.isIgnored() && inflight().canMove()) {
+                retries().move(wait);
+                continue;
+            }
+            // a silent client that has skipped its last message looks like a dead link, but one repeat changes no order
+            if (mayRepeat
+                    && wait.isRepeatDue()
+                    && (wait.isIgnored() || wait.isSkipped || inflight().size() == 1)) {
+                repeats.add(wait);
+            }
+            if (wait.isIgnored()) {
+                markOverdue(delivery);
+            }
+        }
+        if (!repeats.isEmpty()) {
+            retries().repeat(repeats);
+        }
+    }
+
+    private void markOverdue(Delivery delivery) {
+        boolean inMemory = delivery.source() instanceof Delivery.Held;
+        if (!inMemory && inflight().markOverdue(delivery)) {
+            if (delivery.qos() == Qos.EXACTLY_ONCE) {
+                context.meters.overdueQos2.increment();
+            }
+            LOG.debug("client={} delivery={} is overdue", context.receiver.id(), delivery);
+            onRoom.run();
         }
     }
 
     RetryQueue retries() {
         if (retries == null) {
-            retries = new RetryQueue(context, inflight(), this::completed, this::drop);
+            retries = new RetryQueue(context, inflight(), onRetry, this::completed, this::drop);
         }
         return retries;
     }

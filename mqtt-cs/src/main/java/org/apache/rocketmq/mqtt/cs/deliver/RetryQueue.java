@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,14 +18,16 @@ import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.RetryStore;
+import org.apache.rocketmq.mqtt.cs.deliver.AckTimeouts.Wait;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages of QoS 1 that a client does not acknowledge in time to its retry queue. They are delivered again from
- * there, after a delay that doubles each time, unless the client acknowledges them late. After the last attempt they go
- * to the dead-letter queue. Event loop only; ends with the session.
+ * Sends messages of QoS 1 again that a connected client does not acknowledge. Those that it has skipped move to its retry
+ * queue. They are delivered from there, after a delay that doubles each time, unless the client acknowledges them late.
+ * Others are repeated with their packet ids. After the last attempt a message goes to the dead-letter queue. Event loop
+ * only; ends with the session.
  */
 final class RetryQueue {
 
@@ -35,6 +38,7 @@ final class RetryQueue {
     private final DeliveryContext context;
     private final ClientId client;
     private final Inflight inflight;
+    private final Runnable beforeStore;
     private final IntConsumer onMoved;
     private final Consumer<Delivery> onExpired;
 
@@ -48,6 +52,7 @@ final class RetryQueue {
     private @Nullable Long lateAckNanos;
 
     private int storing;
+    private boolean repeating;
 
     /** One for each broker with copies. */
     private final List<Runnable> lateAckListeners = new ArrayList<>(0);
@@ -56,24 +61,77 @@ final class RetryQueue {
      * @param onMoved gets the packet id of a message that has left the window
      * @param onExpired gets a message in flight that the broker has deleted
      */
-    RetryQueue(DeliveryContext context, Inflight inflight, IntConsumer onMoved, Consumer<Delivery> onExpired) {
+    RetryQueue(
+            DeliveryContext context,
+            Inflight inflight,
+            Runnable beforeStore,
+            IntConsumer onMoved,
+            Consumer<Delivery> onExpired) {
         this.context = context;
         this.client = context.receiver.id();
         this.inflight = inflight;
+        this.beforeStore = beforeStore;
         this.onMoved = onMoved;
         this.onExpired = onExpired;
     }
 
-    void move(Delivery delivery) {
+    void move(Wait wait) {
+        read(wait.delivery, stored -> store(wait.delivery, stored.message(), attempts(wait, stored)), () -> {});
+    }
+
+    private static int attempts(Wait wait, StoredMessage stored) {
+        return stored.attempts() + 1 + wait.repeats;
+    }
+
+    /** Sends messages again in their order, while the client takes them. The others time out again. */
+    void repeat(List<Wait> late) {
+        if (!repeating) {
+            repeatNext(late.iterator());
+        }
+    }
+
+    private void repeatNext(Iterator<Wait> rest) {
+        repeating = rest.hasNext() && !context.isClosed() && context.output.isWritable() && !context.output.isWaiting();
+        if (repeating) {
+            Wait wait = rest.next();
+            read(
+                    wait.delivery,
+                    stored -> {
+                        sendAgain(wait, stored);
+                        context.execute(() -> repeatNext(rest));
+                    },
+                    () -> repeating = false);
+        }
+    }
+
+    private void sendAgain(Wait wait, StoredMessage stored) {
+        Message message = stored.message();
+        boolean hasExpired = message.properties().isExpired(System.currentTimeMillis());
+        if (hasExpired || attempts(wait, stored) >= context.loop.settings.maxAttempts()) {
+            if (wait.isIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
+                store(wait.delivery, message, attempts(wait, stored));
+            }
+        } else if (!context.isClosed() && inflight.isUnchanged(wait.delivery)) {
+            wait.repeated();
+            context.output.repeat(OutgoingMessage.repeated(message, stored.storedAtMillis(), wait.delivery, List.of()));
+            context.output.flush();
+        }
+    }
+
+    private void read(Delivery delivery, Consumer<StoredMessage> onFound, Runnable otherwise) {
         if (delivery.source() instanceof Delivery.Queued queued) {
             context.call(
                     () -> context.loop.queues.read(queued),
-                    found -> found.ifPresentOrElse(
-                            stored -> store(delivery, stored.message(), stored.attempts() + 1),
-                            () -> expired(delivery)),
-                    fault -> LOG.debug("client={} delivery={} cannot be read", client, delivery, fault));
+                    found -> found.ifPresentOrElse(onFound, () -> {
+                        expired(delivery);
+                        otherwise.run();
+                    }),
+                    fault -> {
+                        LOG.debug("client={} delivery={} cannot be read", client, delivery, fault);
+                        otherwise.run();
+                    });
         } else {
-            store(delivery, ((Delivery.Held) delivery.source()).message(), 1);
+            onFound.accept(new StoredMessage(((Delivery.Held) delivery.source()).message(), 0, 0, 0));
         }
     }
 
@@ -90,6 +148,7 @@ final class RetryQueue {
         }
         RetryStore store = context.loop.retries;
         boolean last = attempt >= context.loop.settings.maxAttempts();
+        beforeStore.run();
         storing++;
         context.call(
                 () -> last

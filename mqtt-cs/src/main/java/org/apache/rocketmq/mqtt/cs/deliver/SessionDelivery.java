@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
@@ -235,6 +236,11 @@ public final class SessionDelivery {
 
     private void windowMoved() {
         sources.windowMoved();
+    }
+
+    /** Tells a slow receiver from a dead link, and both from a receiver that ignores a message. */
+    public void noticed(LinkActivity activity) {
+        window.noticed(activity);
     }
 
     /** The outlet may be writable again. */

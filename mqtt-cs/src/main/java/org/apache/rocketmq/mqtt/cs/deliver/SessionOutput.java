@@ -27,6 +27,7 @@ final class SessionOutput {
     private @Nullable List<Unrecorded> unrecorded;
 
     private long unrecordedBytes;
+    private int largestSent;
     private boolean closed;
 
     private record Unrecorded(OutgoingMessage message, BooleanSupplier isOfSession) {}
@@ -74,7 +75,7 @@ final class SessionOutput {
         unrecordedBytes += message.message().weight();
     }
 
-    /** Writes a message of an earlier connection, which is recorded already. */
+    /** Writes a message in flight again, which is recorded already. */
     void repeat(OutgoingMessage message) {
         meters.redelivered.increment();
         trace(message);
@@ -82,8 +83,16 @@ final class SessionOutput {
     }
 
     private void send(OutgoingMessage message) {
+        largestSent = Math.max(largestSent, message.message().weight());
         outlet.send(message);
         receipts.sent(message);
+    }
+
+    /** The size of the largest message since the last call, in bytes. */
+    int takeLargestSent() {
+        int largest = largestSent;
+        largestSent = 0;
+        return largest;
     }
 
     void repeatRelease(int packetId) {

@@ -301,6 +301,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
 
     /** The client does not acknowledge a message in time, perhaps of another subscription. Others get what waits for it. */
     void stall() {
+        // also the latest ones, which another member would otherwise get behind newer messages
+        List.copyOf(unacknowledged.keySet()).forEach(this::giveBack);
         if (!stopped && departure == null && !waiting.isEmpty()) {
             stalled = true;
             group.stop(this);

@@ -14,11 +14,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.front.FrontMeters.Reason;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.LinkOutput;
+import org.apache.rocketmq.mqtt.cs.transport.ActivityHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +57,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     private int unwrittenBytes;
     private int unwrittenMemory;
     private boolean inputEnded;
+
+    /** Whether the socket had bytes since the last data for the gateway. */
+    private boolean hasUnreportedInput;
 
     // valid for one stream
     private @Nullable GatewayLink link;
@@ -103,9 +108,34 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         }
     }
 
+    private void noticed(LinkActivity activity) {
+        if (activity == LinkActivity.SENDING) {
+            hasUnreportedInput = true;
+        } else {
+            report(LinkFrame.Signal.READING);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (hasUnreportedInput) {
+            hasUnreportedInput = false;
+            report(LinkFrame.Signal.SENDING);
+        }
+    }
+
+    /** These frames need no credit, so they must not pile up before a gateway that does not read. */
+    private void report(LinkFrame.Signal activity) {
+        if (link != null && link.output().backlog() == 0) {
+            send(activity);
+        }
+    }
+
     private void read(ByteBuf bytes) {
+        hasUnreportedInput = false;
         pings.readFromClient(bytes, loop.now());
         if (endHandshake()) { // the address and the certificate are known now
+            channel.pipeline().addFirst(new ActivityHandler(this::noticed));
             transit = new Transit(loop.budget());
             deadline = loop.now() + loop.connectTimeout().toNanos();
             attempt = new CompletableFuture<>();

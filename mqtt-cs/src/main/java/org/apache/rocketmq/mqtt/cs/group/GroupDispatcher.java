@@ -274,6 +274,7 @@ final class GroupDispatcher {
             }
         } else if (reason == Reason.SILENT) {
             state.silent = true;
+            pending.leftInFlight(state);
         } else if (reason == Reason.TOO_LARGE) {
             pending.refused(state);
             refused.add(pending);
@@ -431,8 +432,10 @@ final class GroupDispatcher {
     private void give(PendingMessage pending, @Nullable String key, MemberState state) {
         hold(pending, key, state);
         chooser.given(state);
-        state.addUnsent(pending.message);
-        output.sendToMembersSoon();
+        if (!pending.inFlightAt.contains(state)) {
+            state.addUnsent(pending.message);
+            output.sendToMembersSoon();
+        }
     }
 
     private void hold(PendingMessage pending, @Nullable String key, MemberState state) {

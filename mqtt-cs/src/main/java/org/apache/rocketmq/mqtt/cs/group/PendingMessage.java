@@ -37,6 +37,9 @@ final class PendingMessage {
     /** Members that have acknowledged later messages, and not this one. Others are preferred. */
     Set<MemberState> skippedBy = Set.of();
 
+    /** Members that fell silent with the message. Their connections still have it in flight. */
+    Set<MemberState> inFlightAt = Set.of();
+
     PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
@@ -48,11 +51,15 @@ final class PendingMessage {
         refusedBy = with(refusedBy, state);
     }
 
+    void leftInFlight(MemberState state) {
+        inFlightAt = with(inFlightAt, state);
+    }
+
     void skipped(MemberState state) {
         skippedBy = with(skippedBy, state);
     }
 
-    /** Nearly all messages need neither set, so these are created with their first member. */
+    /** Nearly all messages need none of the sets, so these are created with their first member. */
     private static Set<MemberState> with(Set<MemberState> members, MemberState added) {
         Set<MemberState> all = members.isEmpty() ? new HashSet<>() : members;
         all.add(added);

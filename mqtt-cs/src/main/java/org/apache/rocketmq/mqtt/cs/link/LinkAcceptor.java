@@ -46,7 +46,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
 
     /** @throws GatewayException FATAL if the address cannot be bound */
     public InetSocketAddress bind(InetSocketAddress address, EventLoopGroup acceptor) {
-        ServerBootstrap bootstrap = ServerSockets.bootstrap(acceptor, acceptor)
+        ServerBootstrap bootstrap = ServerSockets.unlimitedBootstrap(acceptor, acceptor)
                 .handler(this)
                 .childHandler(
                         new ChannelInboundHandlerAdapter()); // Netty requires one, but channelRead passes nothing on

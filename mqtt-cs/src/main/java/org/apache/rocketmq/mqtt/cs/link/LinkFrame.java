@@ -126,6 +126,10 @@ public sealed interface LinkFrame {
         MOVE(11),
         PAUSED(12),
         STOP(17),
+        /** The client has sent bytes that yield no data yet, such as a part of a TLS record. */
+        SENDING(18),
+        /** The client's socket was full, and has taken further bytes. */
+        READING(19),
         // from the gateway
         PAUSE(13),
         STAYS(14),

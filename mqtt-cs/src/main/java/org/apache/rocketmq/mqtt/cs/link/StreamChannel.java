@@ -16,6 +16,7 @@ import java.net.SocketAddress;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +84,10 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         } else if (frame == LinkFrame.Signal.MOVE && !mustMove) {
             mustMove = true;
             fire(MoveRequest.REQUIRED);
+        } else if (frame == LinkFrame.Signal.SENDING) {
+            fire(LinkActivity.SENDING);
+        } else if (frame == LinkFrame.Signal.READING) {
+            fire(LinkActivity.READING);
         } else if (frame == LinkFrame.Signal.STOP) {
             fire(EndRequest.STOP);
         } else if (frame == LinkFrame.Signal.PAUSED && departure != null) {

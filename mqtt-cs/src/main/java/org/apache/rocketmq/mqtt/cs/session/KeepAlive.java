@@ -8,8 +8,9 @@ import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes a connection whose client has sent nothing for one and a half times its keep-alive [MQTT-3.1.2-24]. The timer
- * is set again only when it fires, so a packet only costs a look at the clock. Event loop only.
+ * Closes a connection whose client has shown no activity for one and a half times its keep-alive [MQTT-3.1.2-24]. Parts
+ * of packets count, in both directions: a device cannot ping while it sends a large message, and many cannot while they
+ * read one. The timer is set again only when it fires, so a packet only costs a look at the clock. Event loop only.
  */
 final class KeepAlive implements Runnable {
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
@@ -39,6 +40,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
+import org.apache.rocketmq.mqtt.cs.transport.ActivityHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,9 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private @Nullable Departure departure;
 
     private boolean unflushed;
+
+    /** Memory of the answers since the channel was writable. A large message must not stop the reading of pings. */
+    private long unreadAnswers;
     /** Why the session ends when all requests are answered; null while the gateway reads further packets. */
     private @Nullable DisconnectReason closing;
 
@@ -187,6 +192,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private void open() {
         node.meters().connections.up();
         channel.config().setAutoClose(false); // after a failed write, the socket may still have packets to read
+        channel.pipeline().addFirst(new ActivityHandler(this::noticed));
         if (channel instanceof FrontConnection && inbound instanceof PacketDecoder decoder) {
             departure = new Departure(this, node, ownership, channel, decoder);
             channel.pipeline().addBefore(NAME, "departure", departure);
@@ -262,9 +268,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                                 message, !inbound.isThrottled() && !inbound.isHeldFor(HoldReason.UNREAD)))) {
             return;
         }
-        if (keepAlive != null) {
-            keepAlive.received();
-        }
+        noticed(LinkActivity.PACKET);
         if (message instanceof Packet packet) {
             handle(packet);
         } else {
@@ -272,6 +276,13 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         }
         if (lastAcks != null) {
             lastAcks.check();
+        }
+    }
+
+    private void noticed(LinkActivity activity) {
+        session.delivery.noticed(activity);
+        if (keepAlive != null) {
+            keepAlive.received();
         }
     }
 
@@ -394,15 +405,17 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             bytes.release();
             return;
         }
+        long backlog = channel.bytesBeforeWritable();
         channel.write(bytes, channel.voidPromise());
         if (!unflushed) {
             unflushed = true;
             loop.flushes().add(this);
         }
-        if (!channel.isWritable()
-                && channel.unsafe().outboundBuffer() != null // null after a failed write
-                && channel.bytesBeforeWritable() > 2L * node.settings().writeBufferHigh()) {
-            inbound.hold(HoldReason.UNREAD); // deliveries have stopped before, so these are answers
+        if (!channel.isWritable() && channel.unsafe().outboundBuffer() != null) { // null after a failed write
+            unreadAnswers += channel.bytesBeforeWritable() - backlog;
+            if (unreadAnswers > 2L * node.settings().writeBufferHigh()) {
+                inbound.hold(HoldReason.UNREAD);
+            }
         }
     }
 
@@ -425,6 +438,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (channel.isWritable()) {
+            unreadAnswers = 0;
             inbound.release(HoldReason.UNREAD);
             session.delivery.writabilityChanged();
         }
@@ -522,6 +536,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
             inbound.release(HoldReason.UNREAD);
+        } else if (event instanceof LinkActivity activity) { // from a front
+            noticed(activity);
         } else if (event instanceof Fault fault) { // from TLS or WebSocket
             reject(fault);
         } else {

@@ -19,10 +19,18 @@ import org.apache.rocketmq.mqtt.cs.SocketIo;
 public final class ServerSockets {
     private static final int ACCEPT_BACKLOG = 4_096;
 
+    /** By default the kernel takes megabytes, and the {@link ActivityHandler} would not see a slow client read them. */
+    private static final int MAX_UNSENT_BYTES = 16 << 10;
+
     private final Map<String, Channel> byName = new LinkedHashMap<>();
 
-    /** Has the options that all listeners share. */
+    /** For clients. */
     public static ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
+        return SocketIo.limitUnsent(unlimitedBootstrap(acceptor, workers), MAX_UNSENT_BYTES);
+    }
+
+    /** Has the options that all listeners share. */
+    public static ServerBootstrap unlimitedBootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
         return new ServerBootstrap()
                 .group(acceptor, workers)
                 .channel(SocketIo.SERVER_CHANNEL)

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubAck;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubComp;
 import static org.apache.rocketmq.mqtt.cs.Bytes.pubRec;
@@ -47,10 +48,35 @@ final class AckTimeoutsTest {
         return client;
     }
 
-    private void intervals(int count) {
+    /** The client sends its pings meanwhile. */
+    private void intervals(TestClient client, int count) {
         for (int i = 0; i < count; i++) {
+            client.send(pingReq());
             gateway.pass(INTERVAL);
         }
+    }
+
+    private static List<String> packets(TestClient client) {
+        return client.received().stream()
+                .filter(packet -> !packet.equals("PINGRESP"))
+                .toList();
+    }
+
+    /** The client acknowledges a later message, and has thereby skipped the others. */
+    private void skip(TestClient client, int laterId) {
+        gateway.store("a", "later", 1);
+        client.send(pubAck(laterId));
+        client.ignore();
+    }
+
+    /** The client ignores a full window, and acknowledges the next message. */
+    private void skipTwo(TestClient client) {
+        gateway.store("a", "m1", 1);
+        gateway.store("a", "m2", 1);
+        intervals(client, 3);
+        skip(client, 3);
+        intervals(client, 2);
+        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
     }
 
     @Test
@@ -59,14 +85,14 @@ final class AckTimeoutsTest {
         for (int i = 1; i <= 3; i++) {
             gateway.store("a", "m" + i, 1);
         }
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 a m1", "PUBLISH q1 id=2 a m2");
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=1 a m1", "PUBLISH q1 id=2 a m2");
         client.send(pubAck(2));
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=3 a m3");
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=3 a m3");
         client.send(pubAck(3));
-        intervals(2);
+        intervals(client, 2);
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
-        intervals(1);
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=4 a m1");
+        intervals(client, 1);
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=4 a m1");
     }
 
     @Test
@@ -89,16 +115,13 @@ final class AckTimeoutsTest {
     @Test
     void aClientThatContinuesAfterAPauseGetsNoCopies() {
         TestClient client = subscriber(1);
-        gateway.store("a", "m1", 1);
-        gateway.store("a", "m2", 1);
-        intervals(2);
-        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
+        skipTwo(client);
         for (int id = 1; id <= 2; id++) {
             gateway.pass(INTERVAL.minusSeconds(2));
             client.send(pubAck(id));
         }
-        intervals(3);
-        assertThat(client.payloads()).containsExactly("m1", "m2");
+        intervals(client, 3);
+        assertThat(client.payloads()).isEmpty();
     }
 
     @Test
@@ -109,10 +132,10 @@ final class AckTimeoutsTest {
             assertThat(gateway.count("mqtt_set_aside")).isZero();
             gateway.store("a", "m", 1);
             client.send(pubAck(id));
-            intervals(1);
+            intervals(client, 1);
         }
         client.ignore();
-        intervals(1);
+        intervals(client, 1);
         assertThat(client.payloads()).containsExactly("skipped");
     }
 
@@ -123,9 +146,9 @@ final class AckTimeoutsTest {
         fakes.appends.shut();
         IntStream.range(0, 64).forEach(i -> client.send(publish("b", "m")));
         client.send(pubAck(1));
-        intervals(3);
+        intervals(client, 3);
         fakes.appends.open();
-        intervals(3);
+        intervals(client, 3);
         assertThat(client.payloads()).containsExactly("m1");
         assertThat(gateway.count("mqtt_set_aside")).isZero();
     }
@@ -133,27 +156,23 @@ final class AckTimeoutsTest {
     @Test
     void doesNotReuseUnacknowledgedPacketIds_MQTT_2_3_1_4() {
         TestClient client = subscriber(1);
-        gateway.store("a", "m1", 1);
-        gateway.store("a", "m2", 1);
-        client.received();
-        intervals(2);
-        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
+        skipTwo(client);
         assertThat(gateway.gauge("mqtt_inflight")).isZero();
         gateway.store("a", "next", 1);
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=3 a next");
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=4 a next");
     }
 
     @Test
     void doesNotDeliverTheCopyOfAMessageAcknowledgedLate() {
         TestClient client = subscriber(1);
         gateway.store("a", "m1", 1);
-        client.received();
-        intervals(2);
+        skip(client, 2);
+        intervals(client, 2);
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
         client.send(pubAck(1));
         assertThat(gateway.count("mqtt_acks_late")).isEqualTo(1);
-        intervals(3);
-        assertThat(client.received()).isEmpty();
+        intervals(client, 3);
+        assertThat(packets(client)).isEmpty();
     }
 
     @Test
@@ -161,23 +180,24 @@ final class AckTimeoutsTest {
         TestClient client = subscriber(1);
         fakes.setAside = message -> message.with(PublishProperties.NONE.expiringAt(1));
         gateway.store("a", "on", 1);
-        intervals(2);
+        skip(client, 2);
+        intervals(client, 2);
         assertThat(gateway.count("mqtt_discard", "reason", "message_expired")).isOne();
         client.send(pubAck(1));
         fakes.setAside = message -> message;
         gateway.store("a", "on", 1);
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 a on", "PUBLISH q1 id=2 a on");
-        intervals(3);
-        assertThat(client.received()).containsExactly("PUBLISH q1 id=3 a on");
+        skip(client, 4);
+        intervals(client, 3);
+        assertThat(packets(client)).containsExactly("PUBLISH q1 id=5 a on");
     }
 
     @Test
     void movesAMessageToTheDeadLetterQueueAfterTheLastAttempt() {
         TestClient client = subscriber(1);
         gateway.store("a", "m1", 1);
-        intervals(20);
-        assertThat(client.received())
-                .containsExactly("PUBLISH q1 id=1 a m1", "PUBLISH q1 id=2 a m1", "PUBLISH q1 id=3 a m1");
+        intervals(client, 20);
+        assertThat(packets(client))
+                .containsExactly("PUBLISH q1 id=1 a m1", "PUBLISH q1 id=1 dup a m1", "PUBLISH q1 id=1 dup a m1");
         assertThat(fakes.store.buried()).hasSize(1);
         assertThat(gateway.count("mqtt_discard", "reason", "dead_letter")).isEqualTo(1);
     }
@@ -188,13 +208,13 @@ final class AckTimeoutsTest {
         for (int i = 1; i <= 3; i++) {
             gateway.store("a", "m" + i, 2);
         }
-        assertThat(client.received()).hasSize(2);
-        intervals(2);
-        assertThat(client.received()).containsExactly("PUBLISH q2 id=3 a m3");
+        assertThat(packets(client)).hasSize(2);
+        intervals(client, 3);
+        assertThat(packets(client)).containsExactly("PUBLISH q2 id=3 a m3");
         client.send(pubRec(1), pubComp(1));
-        assertThat(client.received()).containsExactly("PUBREL 1");
-        intervals(10);
-        assertThat(client.received()).isEmpty();
+        assertThat(packets(client)).containsExactly("PUBREL 1");
+        intervals(client, 10);
+        assertThat(packets(client)).isEmpty();
         assertThat(gateway.count("mqtt_set_aside")).isZero();
     }
 
@@ -202,13 +222,13 @@ final class AckTimeoutsTest {
     void keepsMessagesInFlightWhileTheRetryStoreIsUnavailable() {
         TestClient client = subscriber(1);
         gateway.store("a", "m1", 1);
-        client.received();
+        skip(client, 2);
         fakes.reads.shut();
-        intervals(2);
+        intervals(client, 2);
         fakes.reads.fail(0);
         gateway.run();
         fakes.reads.open();
-        intervals(1);
+        intervals(client, 1);
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
     }
 
@@ -219,10 +239,7 @@ final class AckTimeoutsTest {
         client.send(connect("MQTT", 4, 0, 0, text("c")));
         client.received();
         client.subscribe("a", 1);
-        gateway.store("a", "m1", 1);
-        gateway.store("a", "m2", 1);
-        intervals(2);
-        assertThat(gateway.count("mqtt_set_aside")).isEqualTo(2);
+        skipTwo(client);
         fakes.store.queue(fakes.store.retryQueueOf(new ClientId("c"))).forgetRead();
         client.send(pubAck(packetId));
         client.drop();
@@ -238,8 +255,8 @@ final class AckTimeoutsTest {
         client.received();
         client.subscribe("a", 1);
         gateway.store("a", "m1", 1);
-        client.received();
-        intervals(2);
+        skip(client, 2);
+        intervals(client, 2);
         assertThat(gateway.count("mqtt_set_aside")).isEqualTo(1);
         client.drop();
         TestClient again = gateway.open();

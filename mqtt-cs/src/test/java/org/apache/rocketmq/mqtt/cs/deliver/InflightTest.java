@@ -24,6 +24,6 @@ final class InflightTest {
 
         assertThat(inflight.acknowledge(3)).isTrue();
 
-        assertThat(inflight.snapshot()).extracting(Delivery::packetId).containsExactly(2, 65_534, 65_535, 1, 4);
+        assertThat(inflight.all()).extracting(Delivery::packetId).containsExactly(2, 65_534, 65_535, 1, 4);
     }
 }

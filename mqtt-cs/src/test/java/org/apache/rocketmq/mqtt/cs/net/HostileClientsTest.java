@@ -116,11 +116,12 @@ final class HostileClientsTest {
     }
 
     @Test
-    void closesASlowPacketAfterTheKeepAlive() throws Exception {
+    void closesAnUnfinishedPacketAfterTheKeepAlive() throws Exception {
         try (RawClient slow = new RawClient(server.address())) {
             slow.send(connect("slow", 1));
             assertThat(slow.receive(4)).isEqualTo("20020000");
-            drip(slow, publish("a", LONGEST));
+            slow.send(Arrays.copyOf(publish("a", LONGEST), 1_000));
+            await().until(() -> count("mqtt_disconnects", "reason", "keep_alive") > 0);
         }
         assertThat(count("mqtt_disconnects", "reason", "keep_alive")).isEqualTo(1);
         assertThat(fakes.store.appended()).isEmpty();

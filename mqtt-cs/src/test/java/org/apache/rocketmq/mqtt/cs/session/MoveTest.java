@@ -331,7 +331,10 @@ final class MoveTest {
     void aLateAcknowledgementAtTheNextGatewayCancelsTheRetry() {
         TestClient device = device(true);
         old.store("down", "a", 1);
+        old.store("down", "b", 1);
+        device.send(pubAck(2));
         old.pass(Duration.ofSeconds(31));
+        device.send(pingReq());
         old.pass(Duration.ofSeconds(31));
         assertThat(old.describe("device").inflight()).isEmpty();
 
@@ -339,7 +342,7 @@ final class MoveTest {
         device.send(pubAck(1));
         next.pass(Duration.ofMinutes(5));
 
-        assertThat(device.payloads()).containsExactly("a");
+        assertThat(device.payloads()).containsExactly("a", "b");
     }
 
     @Test

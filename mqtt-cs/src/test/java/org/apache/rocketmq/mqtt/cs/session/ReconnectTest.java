@@ -242,7 +242,11 @@ final class ReconnectTest {
     @Test
     void copyOfAMessageThatWasAcknowledgedLateStaysSkipped() {
         Duration interval = ConnectSettings.builder().build().retryAfter();
+        here.store("a", "third", 1);
+        first.send(pubAck(3));
         for (int i = 0; i < 3 && fakes.metadata.state(C).positions().size() < 3; i++) {
+            first.send(Bytes.pingReq());
+            first.ignore();
             here.pass(interval);
             here.pass(Duration.ofSeconds(1)); // stores the start of the retry queue
         }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
 import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.pingReq;
 import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.unsubscribe;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -281,6 +282,8 @@ final class SessionEventsTest {
         TestClient client = connectFrom("192.0.2.1");
         client.subscribe("a", 1);
         here.store("a", "m", 1);
+        here.pass(RETRY);
+        client.send(pingReq());
         here.pass(RETRY);
         here.pass(RETRY);
         assertThat(changes())
