@@ -164,7 +164,7 @@ public record ConnectSettings(
         public Distribution sharedDistribution = Distribution.FREE_WINDOW;
         public String serverReference = "";
         public int maxKeepAliveSeconds;
-        public int maxPacketSize = 1 << 20;
+        public int maxPacketSize = 4 << 20;
         public int maxUnansweredPublishes = 64;
         public int maxUnansweredBytes = 4 << 20;
         public long maxUnansweredBytesOfNode = Runtime.getRuntime().maxMemory() / 8;

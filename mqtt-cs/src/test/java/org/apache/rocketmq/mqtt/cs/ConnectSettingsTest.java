@@ -11,7 +11,7 @@ final class ConnectSettingsTest {
     void hasDefaults() {
         ConnectSettings settings = ConnectSettings.builder().build();
         assertThat(settings.listeners()).containsExactly(Listener.tcp("mqtt", "0.0.0.0", 1_883));
-        assertThat(settings.maxPacketSize()).isEqualTo(1_048_576);
+        assertThat(settings.maxPacketSize()).isEqualTo(4_194_304);
         assertThat(settings.maxInflight()).isEqualTo(32);
         assertThat(settings.maxUnansweredPublishes()).isEqualTo(64);
     }

@@ -58,6 +58,14 @@ final class RefusedMessagesTest {
     }
 
     @Test
+    void propertiesCountForTheSizeOfAMessageWithLightQueues() throws Exception {
+        Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
+        assertThatThrownBy(() -> append(Payload.of(new byte[4 << 20])).get(20, SECONDS))
+                .hasMessageContainingAll("message of 4194304 bytes", "with its properties");
+        subscriber.close();
+    }
+
+    @Test
     void refusesAMessageAboveTheSizeLimitAndStoresTheNext() throws Exception {
         Subscriber subscriber = GATEWAY.subscribe(topic + "/x");
         CompletableFuture<Void> tooLarge = append(Payload.of(new byte[(4 << 20) + 1]));

@@ -13,7 +13,7 @@ final class LimitKeys {
 
     static final KeyGroup CLIENT = new KeyGroup(CONNECT, "Limits for each client");
     static final Key<Integer> MAX_PACKET_SIZE = CLIENT.key(
-                    "maxPacketSizeInByte", "1048576", Syntax.number(128, 268_435_460, "bytes"))
+                    "maxPacketSizeInByte", "4194304", Syntax.number(128, 268_435_460, "bytes"))
             .describe(
                     "Largest packet; RocketMQ stores at most 16 MB, and 4 MB with the broker's default `maxMessageSize`.");
     static final Key<Integer> MAX_KEEP_ALIVE = CLIENT.key("maxKeepAliveSeconds", "0", Syntax.number(0, 65_535, "s"))

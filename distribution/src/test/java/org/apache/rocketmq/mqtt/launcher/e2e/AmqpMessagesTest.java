@@ -35,6 +35,17 @@ final class AmqpMessagesTest extends AmqpFixture {
     private static final Mqtt5UserProperties UNIT = Mqtt5UserProperties.of(Mqtt5UserProperty.of("unit", "K"));
 
     @Test
+    void passesTheLargestMessageThatABrokerTakes() throws Exception {
+        BlockingQueue<Delivery> queue = subscribe(first + ".#");
+        device.subscribe(first + "/map");
+
+        channel.basicPublish("amq.topic", first + ".map", null, new byte[4_190_000]);
+
+        assertThat(next(queue).getBody().length).isEqualTo(4_190_000);
+        assertThat(device.next().getPayloadAsBytes().length).isEqualTo(4_190_000);
+    }
+
+    @Test
     void storesTheMessageOfADeviceOnceForAllQueues() throws Exception {
         List<BlockingQueue<Delivery>> queues = List.of(
                 subscribe(first + ".#"), subscribe(first + ".#"), subscribe(first + ".*"), subscribe(first + "/room"));

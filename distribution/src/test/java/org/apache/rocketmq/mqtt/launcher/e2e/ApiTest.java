@@ -261,7 +261,7 @@ final class ApiTest extends ApiFixture {
         assertThat(plain.get("code").getAsString()).as("%s", plain).isEqualTo("too_large");
         assertThat(plain.get("detail").getAsString()).contains("5000000 bytes", "maxMessageSize");
         assertThat(retained.get("code").getAsString()).as("%s", retained).isEqualTo("too_large");
-        assertThat(retained.get("detail").getAsString()).contains("retained message", "at most 2097152");
+        assertThat(retained.get("detail").getAsString()).contains("5000000 bytes", "maxMessageSize");
     }
 
     @Test

@@ -69,7 +69,8 @@ public final class ByteWriter {
 
     private void grow(int more) {
         if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), 2 * bytes.length));
+            // with room for the fields after a large payload, which would double the buffer
+            bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more) + more / 32, 2 * bytes.length));
         }
     }
 

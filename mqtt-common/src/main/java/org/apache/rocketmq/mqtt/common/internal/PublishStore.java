@@ -154,7 +154,7 @@ public final class PublishStore {
             stored = CompletableFuture.completedStage(null);
         } else if (DelayedTopic.isOne(message.topic())) {
             stored = once == null || once.begin()
-                    ? invoke(() -> delays.add(message, keyOf(once), once != null && once.mayBeStored()))
+                    ? ifStorable(message, () -> delays.add(message, keyOf(once), once != null && once.mayBeStored()))
                     : connectionEnded(message);
         } else if (!isRetained(message)) {
             boolean isNext = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message));
@@ -233,10 +233,11 @@ public final class PublishStore {
     /** Returns the message to store, with its revision. */
     private CompletionStage<Message> retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
         long nowMillis = System.currentTimeMillis();
-        return invoke(() -> retained.put(ReceiptRequest.removeFrom(message), origin))
+        return ifStorable(message, () -> retained.put(ReceiptRequest.removeFrom(message), origin))
                 .thenApply(revision -> message.withRevision(revision == null ? LOWEST_REVISION : revision))
                 .exceptionallyCompose(fault -> message.qos() == Qos.AT_MOST_ONCE
                                 && GatewayException.of(fault).category() == Category.REFUSED
+                                && !GatewayException.of(fault).isTooLarge()
                                 && hasJustLeft.getAsBoolean()
                         ? retainByTime(message, nowMillis)
                         : CompletableFuture.failedStage(fault))
@@ -310,6 +311,14 @@ public final class PublishStore {
         // If this process was paused since it received the message, another gateway may have stored it.
         return invoke(() -> store.appendOnce(
                 message, once.key(), once.mayBeStored() || pauses.pausedSince(once.receivedAt()), once));
+    }
+
+    /** Keeps a message out of the metadata if the store would refuse it afterwards. */
+    private <T> CompletionStage<T> ifStorable(Message message, Supplier<CompletionStage<T>> call) {
+        return invoke(() -> {
+            store.checkSize(message);
+            return call.get();
+        });
     }
 
     /** An exception from a store becomes a failed stage. */

@@ -44,6 +44,13 @@ public interface MessageStore {
         return appendOnce(message, key, mayBeStored, () -> true);
     }
 
+    /**
+     * Checks a message before it is retained or delayed, which a later refusal could not undo. Never blocks.
+     *
+     * @throws GatewayException if the message is {@linkplain GatewayException#isTooLarge too large} to be stored
+     */
+    default void checkSize(Message message) {}
+
     /** Whether other gateways are still being told of stored messages, so that the publisher's next could overtake them there. */
     default boolean isAnnouncing(ClientId publisher) {
         return false;

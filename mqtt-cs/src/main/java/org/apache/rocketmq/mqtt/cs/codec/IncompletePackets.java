@@ -26,10 +26,10 @@ public final class IncompletePackets {
         this.limit = limit;
     }
 
-    /** For one event loop: its share of a quarter of the direct memory, but at least four of the largest packets. */
+    /** For one event loop: its share of a quarter of the direct memory, but at least two of the largest packets. */
     public static IncompletePackets ofOneLoop(int loops, int maxPacketSize) {
         return new IncompletePackets(
-                Math.max(4L * maxPacketSize, PlatformDependent.maxDirectMemory() / 4 / Math.max(1, loops)));
+                Math.max(2L * maxPacketSize, PlatformDependent.maxDirectMemory() / 4 / Math.max(1, loops)));
     }
 
     /** Records the bytes held for an incomplete packet. Its age does not change. */

@@ -107,6 +107,11 @@ final class StoreLatency implements MessageStore {
         return timed(message, () -> store.appendOnce(message, key, again, wanted));
     }
 
+    @Override
+    public void checkSize(Message message) {
+        store.checkSize(message);
+    }
+
     private CompletionStage<Void> timed(Message message, Supplier<CompletionStage<Void>> storing) {
         Probe probe = nextProbe(message);
         return probe == null ? storing.get() : probe.of(PortCall.invoke(storing));

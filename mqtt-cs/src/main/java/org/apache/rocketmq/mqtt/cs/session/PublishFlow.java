@@ -396,12 +396,18 @@ final class PublishFlow {
         meters.notStored(message, fault);
         traceFailure(message, fault);
         if (ack != null && canSayRefused(message, fault)) {
-            // Other refusals name brokers.
-            boolean isTold = DelayedTopic.isOne(message.topic());
-            refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED, isTold ? GatewayException.plainText(fault) : "");
+            refuse(publish, ack, ReasonCode.QUOTA_EXCEEDED, reasonForClient(message, fault));
         } else if (ack != null) { // the client sends the message again on its next connection [MQTT-4.8.0-2]
             connection.close(DisconnectReason.STORE_FAILED, "topic=" + message.topic() + " not stored: " + fault);
         }
+    }
+
+    /** The texts of most refusals name brokers, so clients do not get them. */
+    private static String reasonForClient(Message message, Throwable fault) {
+        if (GatewayException.of(fault).isTooLarge()) {
+            return "the message is too large to be stored";
+        }
+        return DelayedTopic.isOne(message.topic()) ? GatewayException.plainText(fault) : "";
     }
 
     private void traceFailure(Message message, Throwable fault) {
@@ -420,9 +426,10 @@ final class PublishFlow {
      * refused if the client has connected elsewhere: then it must be sent again.
      */
     private boolean canSayRefused(Message message, Throwable fault) {
+        GatewayException cause = GatewayException.of(fault);
+        boolean needsClaim = message.retain() && !DelayedTopic.isOne(message.topic());
         return connection.client().dialect().isMqtt5()
-                && (!message.retain() || DelayedTopic.isOne(message.topic()))
-                && GatewayException.of(fault).category() == Category.REFUSED;
+                && (cause.isTooLarge() || (cause.category() == Category.REFUSED && !needsClaim));
     }
 
     /** Refuses a message. The packet id of one of QoS 2 is free then [MQTT5-4.3.3-9]. */

@@ -12,9 +12,20 @@ import org.apache.rocketmq.common.message.MessageConst;
  * @param largestBatch bytes of a batch; 0 if it should get none
  * @param showsLate whether it acknowledges messages before they can be read: {@code transientStorePoolEnable}
  * @param addedProperties what the broker adds to a single message, but not to those in a batch
+ * @param largestBody bytes of a message body that it takes with any properties
  */
 public record SendSupport(
-        boolean keepsOrder, int largestBatch, boolean showsLate, Map<String, String> addedProperties) {
+        boolean keepsOrder,
+        int largestBatch,
+        boolean showsLate,
+        Map<String, String> addedProperties,
+        long largestBody) {
+
+    /** RocketMQ's default of {@code maxMessageSize}. */
+    private static final long DEFAULT_LIMIT = 4 << 20;
+
+    /** The most bytes of properties, topic and fixed fields. They count for the limit if there are light queues. */
+    private static final long BESIDE_BODY = 33 << 10;
 
     public static final SendSupport UNKNOWN = new SendSupport(false, 0, false, Map.of());
 
@@ -27,6 +38,11 @@ public record SendSupport(
     /** Brokers ignore longer times: see {@code DefaultMessageStore.isOSPageCacheBusy}. */
     private static final long NEVER_BUSY_MILLIS = 10_000_000;
 
+    /** For a broker with the default size limit. */
+    public SendSupport(boolean keepsOrder, int largestBatch, boolean showsLate, Map<String, String> addedProperties) {
+        this(keepsOrder, largestBatch, showsLate, addedProperties, largestBody(DEFAULT_LIMIT));
+    }
+
     public static SendSupport of(BrokerFacts facts) {
         if (!facts.hasConfiguration()) {
             return UNKNOWN;
@@ -37,7 +53,12 @@ public record SendSupport(
                 !isReplicatedLog && keepsOrder(facts),
                 isReplicatedLog ? 0 : (int) Math.min(LARGEST_BATCH, largestMessage),
                 facts.isOn("transientStorePoolEnable"),
-                addedProperties(facts));
+                addedProperties(facts),
+                largestBody(largestMessage > 0 ? largestMessage : DEFAULT_LIMIT));
+    }
+
+    private static long largestBody(long limit) {
+        return Math.max(limit / 2, limit - BESIDE_BODY);
     }
 
     private static Map<String, String> addedProperties(BrokerFacts facts) {

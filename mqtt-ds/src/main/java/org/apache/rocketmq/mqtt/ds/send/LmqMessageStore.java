@@ -170,6 +170,21 @@ public final class LmqMessageStore implements MessageStore {
         });
     }
 
+    /** The lowest limit counts, because any broker can get the message while another one is away. */
+    @Override
+    public void checkSize(Message message) {
+        int size = MessageCodec.encode(message).body().size();
+        for (Broker broker : senders.context().possible().get()) {
+            long limit = broker.capabilities().sends().largestBody();
+            if (size > limit) {
+                throw GatewayException.tooLarge(
+                        Category.REFUSED,
+                        "message of " + size + " bytes (expected: at most " + limit + ", which the maxMessageSize of "
+                                + broker + " leaves beside properties)");
+            }
+        }
+    }
+
     @Override
     public boolean isAnnouncing(ClientId publisher) {
         return sequences.containsKey(publisher);

@@ -315,11 +315,11 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private static GatewayException fault(Outgoing message, QueueAddress home, SendResponse response) {
         int limit = response.bodyLimit();
         int size = message.body.length;
-        if (response.result() == SendResult.ILLEGAL && size > (limit > 0 ? limit : MAX_PROPERTIES)) {
+        if (response.result() == SendResult.ILLEGAL && size > (limit > 0 ? limit - MAX_PROPERTIES : MAX_PROPERTIES)) {
             return GatewayException.tooLarge(
                     Category.REFUSED,
                     "message of " + size + " bytes (expected: at most " + (limit > 0 ? limit + ", " : "")
-                            + "the maxMessageSize of " + home.broker() + ")");
+                            + "the maxMessageSize of " + home.broker() + ", with its properties)");
         }
         // A reference cannot go to another broker or leave a queue out, but the copies of its messages can.
         boolean isFinal = response.result().again() == Again.NO

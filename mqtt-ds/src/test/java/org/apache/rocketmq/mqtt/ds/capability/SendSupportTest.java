@@ -49,6 +49,12 @@ final class SendSupportTest {
         assertThat(SendSupport.of(facts(Map.of()))).isEqualTo(SendSupport.UNKNOWN);
     }
 
+    @Test
+    void largestBodyLeavesRoomForProperties() {
+        assertThat(with("maxMessageSize", "1048576").largestBody()).isEqualTo(1_014_784);
+        assertThat(SendSupport.UNKNOWN.largestBody()).isEqualTo(4_160_512);
+    }
+
     private static SendSupport with(String setting, String value) {
         Map<String, String> configuration = new HashMap<>(ORDERED);
         configuration.put(setting, value);

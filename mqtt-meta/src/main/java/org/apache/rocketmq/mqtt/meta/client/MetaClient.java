@@ -50,13 +50,19 @@ final class MetaClient implements AutoCloseable {
 
     static final int ENTRY_BYTES = 1 << 18;
 
-    /** The maximum size of a command. */
-    static final int COMMAND_BYTES = 2 << 20;
+    /** The maximum size of a command. Members of all releases take log entries of 8 MB. */
+    static final int COMMAND_BYTES = 7 << 20;
 
     /** The maximum number and total size of waiting commands. */
     static final int QUEUE_COMMANDS = 100_000;
 
     static final long QUEUE_BYTES = 32L << 20;
+
+    /**
+     * The separate limit for large messages, so that a few of them cannot keep clients from connecting. It is above the
+     * limit at which the gateway slows their publishers.
+     */
+    private static final long QUEUE_BYTES_OF_MESSAGES = Runtime.getRuntime().maxMemory() / 2;
 
     /** The time after which a command fails with an unknown result. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -81,6 +87,7 @@ final class MetaClient implements AutoCloseable {
     // guarded by queue
     private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private long queuedBytes;
+    private long queuedMessageBytes;
     private boolean isSending;
     private boolean closed;
 
@@ -140,6 +147,10 @@ final class MetaClient implements AutoCloseable {
                     "metadata, such as a retained message, of " + encoded.length + " bytes (expected: at most "
                             + COMMAND_BYTES + ")"));
         }
+        if (isLargeMessage(command.getClass(), encoded.length)) {
+            // the caller holds the payload, and a waiting copy would double its memory
+            return send(command.getClass(), () -> MetaCodec.COMMAND.encode(command), encoded.length);
+        }
         return send(command.getClass(), () -> encoded, encoded.length);
     }
 
@@ -155,21 +166,25 @@ final class MetaClient implements AutoCloseable {
         count(kind);
         boolean begins;
         synchronized (queue) {
-            boolean isFull = queue.size() >= QUEUE_COMMANDS || queuedBytes >= QUEUE_BYTES;
+            boolean isFull = queue.size() >= QUEUE_COMMANDS
+                    || (isLargeMessage(kind, weight)
+                            ? queuedMessageBytes >= QUEUE_BYTES_OF_MESSAGES
+                            : queuedBytes >= QUEUE_BYTES);
             if (closed || (isFull && !pending.isNeverRefused())) {
                 refused.increment();
                 return CompletableFuture.failedStage(new GatewayException(
                         Category.RETRY,
                         closed
                                 ? "closed"
-                                : queue.size() + " commands, " + queuedBytes + " bytes wait for the metadata"));
+                                : queue.size() + " commands, " + (queuedBytes + queuedMessageBytes)
+                                        + " bytes wait for the metadata"));
             }
             if (pending.isOfLease()) {
                 queue.addFirst(pending); // a high load must not delay the lease of the node
             } else {
                 queue.addLast(pending);
             }
-            queuedBytes += weight;
+            addQueued(pending, weight);
             begins = !isSending;
             isSending = true;
         }
@@ -177,6 +192,18 @@ final class MetaClient implements AutoCloseable {
             onThread(this::next);
         }
         return pending.outcome();
+    }
+
+    private static boolean isLargeMessage(Class<? extends Command> kind, int weight) {
+        return weight > ENTRY_BYTES && (kind == Command.Retain.class || kind == Command.AddTimed.class);
+    }
+
+    private void addQueued(PendingCommand pending, int bytes) {
+        if (isLargeMessage(pending.kind(), pending.weight())) {
+            queuedMessageBytes += bytes;
+        } else {
+            queuedBytes += bytes;
+        }
     }
 
     /** Answers a query. The answer includes every change that was acknowledged to any node before. */
@@ -214,10 +241,10 @@ final class MetaClient implements AutoCloseable {
                     && taken.size() < ENTRY_COMMANDS
                     && (taken.isEmpty() || bytes + first.weight() <= ENTRY_BYTES)) {
                 taken.add(queue.remove());
+                addQueued(first, -first.weight());
                 bytes += first.weight();
                 first = queue.peek();
             }
-            queuedBytes -= bytes;
             isSending = !taken.isEmpty();
         }
         return taken;
@@ -285,7 +312,7 @@ final class MetaClient implements AutoCloseable {
         List<PendingCommand> late = new ArrayList<>();
         synchronized (queue) {
             queue.removeIf(pending -> pending.isLate(before) && late.add(pending));
-            late.forEach(pending -> queuedBytes -= pending.weight());
+            late.forEach(pending -> addQueued(pending, -pending.weight()));
         }
         batch.stream()
                 .filter(pending -> pending.isLate(before) && !pending.outcome().isDone())

@@ -101,12 +101,13 @@ public final class RaftSetup {
 
     private static void snapshots(RaftProperties properties, long every) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
+        long fewestEntries = Math.min(every, SnapshotStorage.LARGE_LOG_BYTES / MAX_ENTRY_SIZE.getSize());
         // from then on the library asks, and SnapshotStorage decides
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Math.min(every, SnapshotStorage.FEW_ENTRIES));
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, fewestEntries);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.setPurgeGap(properties, (int) Math.min(1_024, every));
+        RaftServerConfigKeys.Log.setPurgeGap(properties, (int) fewestEntries);
         // While a member opens its port, a leader that sends a snapshot needs eight times this timeout to notice it.
         // 64 KB/s are enough for the parts in transit.
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, millis(1_000));

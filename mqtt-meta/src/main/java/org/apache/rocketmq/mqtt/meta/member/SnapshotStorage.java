@@ -49,6 +49,9 @@ final class SnapshotStorage implements StateMachineStorage {
     /** A member that joins applies fewer entries than these faster than it gets a new snapshot. */
     static final long FEW_ENTRIES = 1_000;
 
+    /** A log of this size needs no minimum number of entries: 10,000 large messages would take 40 GB. */
+    static final long LARGE_LOG_BYTES = 256 << 20;
+
     private final long minEntries;
     private volatile boolean isAwaited;
     private volatile @Nullable Path directory;
@@ -100,7 +103,7 @@ final class SnapshotStorage implements StateMachineStorage {
         Snapshot last = latest;
         long entries = appliedIndex - latestIndex();
         boolean hasGrown = last == null || logBytes >= last.bytes() || entries >= MAX_FACTOR * minEntries;
-        return isAwaited || (entries >= minEntries && hasGrown);
+        return isAwaited || ((entries >= minEntries || logBytes >= LARGE_LOG_BYTES) && hasGrown);
     }
 
     /** Takes a snapshot of the state. */

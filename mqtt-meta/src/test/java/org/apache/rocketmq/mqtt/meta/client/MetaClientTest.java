@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -139,6 +140,17 @@ final class MetaClientTest {
         assertThat(released.toCompletableFuture()).as("others wait for it").isNotDone();
         assertThat(left.toCompletableFuture()).isNotDone();
         assertThat(meters.discarded("meta_queue_full")).isEqualTo(1);
+    }
+
+    @Test
+    void largeRetainedMessagesLeaveRoomForOtherCommands() {
+        Command retain = new Command.Retain("n", large(4 << 20).message(), 1, new Origin.Backend(1), false);
+        for (int i = 0; i < 12; i++) {
+            client.send(retain);
+        }
+
+        assertThat(client.send(bookmark(1)).toCompletableFuture()).isNotDone();
+        assertThat(meters.discarded("meta_queue_full")).isZero();
     }
 
     @Test

@@ -67,6 +67,17 @@ final class MetaStateMachineTest {
         }
     }
 
+    @Test
+    void fewLargeEntriesMakeASnapshotDue() {
+        SnapshotStorage snapshots = new SnapshotStorage(10_000);
+        for (int index = 0; index < 64; index++) {
+            assertThat(snapshots.isDue(index)).isFalse();
+            snapshots.applied(4 << 20);
+        }
+
+        assertThat(snapshots.isDue(64)).isTrue();
+    }
+
     /** Makes the calls of the Raft library for an entry that changes the members. */
     private static void configure(MetaStateMachine machine, long index, int before, int after) throws IOException {
         machine.notifyTermIndexUpdated(1, index);
