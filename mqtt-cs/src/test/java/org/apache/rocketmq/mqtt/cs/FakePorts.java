@@ -17,6 +17,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -167,15 +169,15 @@ public final class FakePorts {
                 tracer);
     }
 
-    private final class GatedAuthenticator implements Authenticator {
+    private final class GatedAuthenticator implements QueuingAuthenticator {
         @Override
-        public CompletionStage<Verdict> authenticate(Credentials credentials) {
-            return logins.pass(() -> authenticator.authenticate(credentials));
+        public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
+            return logins.pass(() -> QueuingAuthenticator.authenticate(authenticator, credentials, attempt));
         }
 
         @Override
-        public @Nullable Exchange begin(String method, Credentials credentials) {
-            return authenticator.begin(method, credentials);
+        public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
+            return QueuingAuthenticator.begin(authenticator, method, credentials, attempt);
         }
     }
 

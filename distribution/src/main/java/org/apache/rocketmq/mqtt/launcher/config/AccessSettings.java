@@ -97,7 +97,8 @@ public record AccessSettings(List<Method> methods) {
 
     private static int threads(Validation checked) {
         int set = checked.get(AuthKeys.PASSWORD_THREADS);
-        return set > 0 ? set : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        int processors = Runtime.getRuntime().availableProcessors();
+        return set > 0 ? set : Math.min(processors, Math.max(2, processors / 2));
     }
 
     private static Method jwt(Validation checked) {

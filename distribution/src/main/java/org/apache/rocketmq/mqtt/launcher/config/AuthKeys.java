@@ -50,7 +50,7 @@ final class AuthKeys {
     static final Key<Integer> PASSWORD_THREADS = PASSWORD_FILE
             .key("passwordThreads", "0", Syntax.number(0, 64))
             .describe(
-                    "Threads that check passwords, and as many that check signatures of tokens; 0: half the number of processors.");
+                    "Threads that check passwords, and as many that check signatures of tokens; 0: half the processors, but at least 2 if there are 2.");
 
     static final KeyGroup TOKENS = new KeyGroup(SERVICE, "Authentication by signed tokens (`auth=jwt`)");
     static final Key<String> JWT_FROM = TOKENS.key("jwtFrom", "password", Syntax.oneOf("password", "username"))

@@ -106,7 +106,10 @@ public final class Handshake extends ChannelInboundHandlerAdapter implements Ser
     }
 
     private void timedOut() {
-        if (decoder.isHeldFor(HoldReason.CONNECTING)) {
+        long left = login.nanosLeft();
+        if (left > 0) {
+            timeout = socket.eventLoop().schedule(this::timedOut, left, TimeUnit.NANOSECONDS);
+        } else if (decoder.isHeldFor(HoldReason.CONNECTING)) {
             timeout = afterTimeLimit(this::close);
             login.giveUp(this);
         } else {

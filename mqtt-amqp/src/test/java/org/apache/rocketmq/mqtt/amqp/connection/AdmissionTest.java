@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
@@ -24,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits;
 import org.apache.rocketmq.mqtt.cs.guard.RejectReason;
 import org.apache.rocketmq.mqtt.cs.guard.TestLoad;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +75,38 @@ final class AdmissionTest extends WireTestBase {
                 .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(new Authenticator.Credentials(
                         new ClientId("amqp"), "ä", Payload.of(hex("fffe")), WireGateway.ADDRESS));
+    }
+
+    @Test
+    void aServiceWaitsForItsHashBeyondTheTimeOutUnlessItLeaves() {
+        List<Runnable> queue = new ArrayList<>();
+        gateway.fakes.authenticator = new QueuingAuthenticator() {
+            @Override
+            public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
+                CompletableFuture<Verdict> result = new CompletableFuture<>();
+                Runnable check = () -> result.complete(new Accepted("ann"));
+                queue.add(check);
+                attempt.startWaiting(() -> queue.remove(check));
+                return result.whenComplete((verdict, fault) -> attempt.stopWaiting());
+            }
+
+            @Override
+            public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
+                return null;
+            }
+        };
+        WireClient stays = gateway.greeted().send(startOk());
+        gateway.greeted().send(startOk()).drop();
+        gateway.passSeconds(29);
+        assertThat(queue).hasSize(1);
+
+        queue.get(0).run();
+        gateway.passSeconds(5);
+
+        stays.expect("connection.tune")
+                .send(0, WireClient.TUNE_OK)
+                .send(0, WireClient.OPEN)
+                .expect("connection.open-ok");
     }
 
     @Test

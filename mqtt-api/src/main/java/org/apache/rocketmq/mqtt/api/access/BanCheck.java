@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.api.access;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.BanRules;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -13,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * Refuses banned clients before another authenticator decides, and again after it, because it can choose the user name
  * and the client id. Safe for any thread.
  */
-public record BanCheck(Bans bans, Authenticator next) implements Authenticator, BanRules {
+public record BanCheck(Bans bans, Authenticator next) implements QueuingAuthenticator, BanRules {
 
     private static final Verdict BANNED = RefusalReason.BANNED.verdict();
 
     @Override
-    public CompletionStage<Verdict> authenticate(Credentials credentials) {
+    public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
         if (bans.isEmpty()) {
-            return next.authenticate(credentials);
+            return QueuingAuthenticator.authenticate(next, credentials, attempt);
         }
         return isBanned(credentials)
                 ? CompletableFuture.completedStage(BANNED)
-                : next.authenticate(credentials).thenApply(this::checkAccepted);
+                : QueuingAuthenticator.authenticate(next, credentials, attempt).thenApply(this::checkAccepted);
     }
 
     @Override
@@ -45,8 +47,8 @@ public record BanCheck(Bans bans, Authenticator next) implements Authenticator, 
     }
 
     @Override
-    public @Nullable Exchange begin(String method, Credentials credentials) {
-        Exchange exchange = next.begin(method, credentials);
+    public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
+        Exchange exchange = QueuingAuthenticator.begin(next, method, credentials, attempt);
         if (exchange == null) {
             return null;
         }

@@ -5,10 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>Owns its authenticators and closes them, last to first. Thread-safe; each authenticator is called on the thread that
  * completed the previous one.
  */
-public final class AuthenticatorChain implements Authenticator, AutoCloseable {
+public final class AuthenticatorChain implements Authenticator, QueuingAuthenticator, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AuthenticatorChain.class);
 
@@ -57,19 +60,19 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
         }
 
         /** Plug-ins may throw any exception or return null; both count as failures. */
-        CompletionStage<Verdict> ask(Credentials credentials) {
+        CompletionStage<Verdict> ask(Credentials credentials, LoginAttempt attempt) {
             return CompletableFuture.completedFuture(credentials)
-                    .thenCompose(authenticator::authenticate)
+                    .thenCompose(shown -> QueuingAuthenticator.authenticate(authenticator, shown, attempt))
                     .thenApply(verdict -> Objects.requireNonNull(verdict, "no verdict"))
                     .whenComplete(this::count);
         }
 
         /** Returns null if the authenticator does not know the method. */
         @Nullable
-        Exchange begin(String method, Credentials credentials) {
+        Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
             Exchange exchange;
             try {
-                exchange = authenticator.begin(method, credentials);
+                exchange = QueuingAuthenticator.begin(authenticator, method, credentials, attempt);
             } catch (RuntimeException | LinkageError e) { // a plug-in may throw any exception
                 exchange = data -> CompletableFuture.failedStage(e);
             }
@@ -95,6 +98,11 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
 
         /** @param verdict null if there is a fault */
         private void count(@Nullable Verdict verdict, @Nullable Throwable fault) {
+            if (authenticator instanceof QueuingAuthenticator
+                    && fault != null
+                    && PortCall.causeOf(fault) instanceof CancellationException) {
+                return; // the client has left the queue
+            }
             Objects.requireNonNull(counters.get(resultOf(verdict))).increment();
             // the authenticators of the gateway log their GatewayExceptions themselves
             if (fault != null && !(PortCall.causeOf(fault) instanceof GatewayException) && throttle.isDue()) {
@@ -135,25 +143,25 @@ public final class AuthenticatorChain implements Authenticator, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Verdict> authenticate(Credentials credentials) {
-        return ask(0, credentials);
+    public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
+        return ask(0, credentials, attempt);
     }
 
-    private CompletionStage<Verdict> ask(int index, Credentials credentials) {
+    private CompletionStage<Verdict> ask(int index, Credentials credentials, LoginAttempt attempt) {
         if (index == links.size()) {
             return CompletableFuture.completedStage(allAbstained(credentials));
         }
         return links.get(index)
-                .ask(credentials)
+                .ask(credentials, attempt)
                 .thenCompose(verdict -> verdict instanceof Abstained
-                        ? ask(index + 1, credentials)
+                        ? ask(index + 1, credentials, attempt)
                         : CompletableFuture.completedStage(verdict));
     }
 
     @Override
-    public @Nullable Exchange begin(String method, Credentials credentials) {
+    public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
         for (Link link : links) {
-            Exchange exchange = link.begin(method, credentials);
+            Exchange exchange = link.begin(method, credentials, attempt);
             if (exchange != null) {
                 return exchange;
             }

@@ -11,11 +11,11 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -27,10 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Other threads hash the passwords. Correct passwords are cached, so that many clients can reconnect at once. Equal
  * passwords of one user that arrive at the same time are hashed once. Supports SCRAM-SHA-256. Thread-safe.
  */
-public final class FileAuthenticator implements Authenticator, AutoCloseable {
-
-    /** Takes a few seconds. */
-    static final int QUEUED_PER_THREAD = 64;
+public final class FileAuthenticator implements QueuingAuthenticator, AutoCloseable {
 
     private static final Duration CACHED_FOR = Duration.ofMinutes(10);
     private static final int MAX_CACHED = 100_000;
@@ -39,12 +36,9 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
     private final boolean last;
     private final WatchedFiles<Users> users;
     private final Scheduler.RepeatingTask checks;
-    private final VerifierPool pool;
+    private final VerifierPool<Boolean> pool;
     private final Fingerprints fingerprints = new Fingerprints();
     private final Cache<String, Boolean> correctPasswords;
-    /** Limited by the queue of the pool. */
-    private final ConcurrentHashMap<String, CompletableFuture<Boolean>> pending = new ConcurrentHashMap<>();
-
     private final Counter hits;
     private final SecureRandom random = new SecureRandom();
     /** Unknown users always get the same salt, like known ones. */
@@ -79,7 +73,8 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "good"),
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "bad"));
         this.checks = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), this::check);
-        this.pool = new VerifierPool("password", settings.threads(), QUEUED_PER_THREAD, meters);
+        this.pool = new VerifierPool<>(
+                "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
         this.correctPasswords = Caffeine.newBuilder()
                 .expireAfterWrite(CACHED_FOR)
                 .maximumSize(MAX_CACHED)
@@ -105,7 +100,7 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Verdict> authenticate(Credentials credentials) {
+    public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
         String name = credentials.username();
         if (name == null) {
             return CompletableFuture.completedStage(new Abstained());
@@ -117,23 +112,26 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
             return CompletableFuture.completedStage(
                     hash == null ? new Abstained() : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (hash != null) {
-            return verify(name, password, hash)
+            return verify(name, password, hash, attempt)
                     .thenApply(correct -> correct ? new Accepted(name) : RefusalReason.WRONG_PASSWORD.verdict());
         } else if (last) { // the result is not cached, because a fast answer would show that the decoy matched
             String key = fingerprints.of(password, name);
-            return compare(key, password, current.decoy()).thenApply(unused -> new Abstained());
+            PasswordHash decoy = current.decoy();
+            return pool.submit(attempt, key, decoy.memoryBytes(), () -> decoy.matches(password.bytes()))
+                    .thenApply(unused -> new Abstained());
         } else {
             return CompletableFuture.completedStage(new Abstained());
         }
     }
 
-    private CompletionStage<Boolean> verify(String name, Payload password, PasswordHash hash) {
+    private CompletionStage<Boolean> verify(String name, Payload password, PasswordHash hash, LoginAttempt attempt) {
         String key = fingerprints.of(password, name, hash.text());
         if (correctPasswords.getIfPresent(key) != null) {
             hits.increment();
             return CompletableFuture.completedStage(true);
         }
-        return compare(key, password, hash).thenApply(correct -> {
+        return pool.submit(attempt, key, hash.memoryBytes(), () -> {
+            boolean correct = hash.matches(password.bytes());
             if (correct) {
                 correctPasswords.put(key, true);
             }
@@ -141,15 +139,9 @@ public final class FileAuthenticator implements Authenticator, AutoCloseable {
         });
     }
 
-    private CompletableFuture<Boolean> compare(String key, Payload password, PasswordHash hash) {
-        CompletableFuture<Boolean> result =
-                pending.computeIfAbsent(key, absent -> pool.submit(() -> hash.matches(password.bytes())));
-        return result.whenComplete((correct, fault) -> pending.remove(key, result));
-    }
-
     /** Supports SCRAM-SHA-256 even if no user has a hash for it, so that clients cannot find out. */
     @Override
-    public @Nullable Exchange begin(String method, Credentials credentials) {
+    public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
         return method.equals(ScramExchange.METHOD)
                 ? new ScramExchange(
                         this::scramKeys, Base64.getEncoder().encodeToString(randomBytes(NONCE_BYTES)), credentials)

@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.Payload;
-import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * the keys are loaded again first. The connection ends when the token expires, unless the client renews it with AUTH
  * packets and the method {@code JWT}. Thread-safe.
  */
-public final class JwtAuthenticator implements Authenticator, AutoCloseable {
+public final class JwtAuthenticator implements QueuingAuthenticator, AutoCloseable {
 
     private static final String METHOD = "JWT";
 
@@ -42,11 +43,8 @@ public final class JwtAuthenticator implements Authenticator, AutoCloseable {
 
     static final int MAX_LENGTH = 8_192;
 
-    /** Takes about a second. */
-    private static final int QUEUED_PER_THREAD = 1_024;
-
     private final JwtSettings settings;
-    private final VerifierPool pool;
+    private final VerifierPool<CompletionStage<Verdict>> pool;
     private final JwtKeys keys;
     private final JwtClaims claims;
     private final InstantSource clock;
@@ -56,13 +54,15 @@ public final class JwtAuthenticator implements Authenticator, AutoCloseable {
     public JwtAuthenticator(JwtSettings settings, Scheduler scheduler, Meters meters) {
         this(
                 settings,
-                new VerifierPool("token", settings.threads(), QUEUED_PER_THREAD, meters),
+                new VerifierPool<>(
+                        "token", VerifierPool.Order.OLDEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters),
                 new JwtKeys(settings, scheduler, meters),
                 InstantSource.system());
     }
 
     /** @param pool closed with this object, like the keys */
-    JwtAuthenticator(JwtSettings settings, VerifierPool pool, JwtKeys keys, InstantSource clock) {
+    JwtAuthenticator(
+            JwtSettings settings, VerifierPool<CompletionStage<Verdict>> pool, JwtKeys keys, InstantSource clock) {
         this.settings = settings;
         this.pool = pool;
         this.keys = keys;
@@ -71,32 +71,32 @@ public final class JwtAuthenticator implements Authenticator, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Verdict> authenticate(Credentials credentials) {
+    public CompletionStage<Verdict> authenticate(Credentials credentials, LoginAttempt attempt) {
         String text = tokenIn(credentials);
         if (text == null || !looksLikeToken(text)) {
             return CompletableFuture.completedStage(new Abstained());
         }
-        return check(text, credentials);
+        return check(text, credentials, attempt);
     }
 
     /** Expects the token as Authentication Data. */
     @Override
-    public @Nullable Exchange begin(String method, Credentials credentials) {
+    public @Nullable Exchange begin(String method, Credentials credentials, LoginAttempt attempt) {
         return method.equals(METHOD)
-                ? data -> check(data == null ? "" : data.utf8(), credentials)
+                ? data -> check(data == null ? "" : data.utf8(), credentials, attempt)
                         .thenApply(verdict -> new Done(verdict, null))
                 : null;
     }
 
-    private CompletionStage<Verdict> check(String text, Credentials credentials) {
+    private CompletionStage<Verdict> check(String text, Credentials credentials, LoginAttempt attempt) {
         if (text.length() > MAX_LENGTH) {
             return CompletableFuture.completedStage(refused(credentials, "longer than " + MAX_LENGTH + " characters"));
         }
-        return pool.submit(() -> verify(text, credentials)).thenCompose(result -> result);
+        return pool.submit(attempt, () -> verify(text, credentials, attempt)).thenCompose(result -> result);
     }
 
     /** Runs on a thread of the pool. Logs nothing from the token, because it may be a password. */
-    private CompletionStage<Verdict> verify(String text, Credentials credentials) {
+    private CompletionStage<Verdict> verify(String text, Credentials credentials, LoginAttempt attempt) {
         if (!TOKEN.matcher(text).matches()) { // the library would accept some of them
             return CompletableFuture.completedStage(
                     refused(credentials, "contains characters that are not allowed in a token"));
@@ -114,7 +114,10 @@ public final class JwtAuthenticator implements Authenticator, AutoCloseable {
         }
         List<JWK> known = keys.known(header);
         return known.isEmpty()
-                ? keys.refreshed(header).thenCompose(found -> pool.submit(() -> verdict(token, found, credentials)))
+                ? keys.refreshed(header)
+                        .thenCompose(found -> pool.submit(
+                                attempt, () -> CompletableFuture.completedStage(verdict(token, found, credentials))))
+                        .thenCompose(result -> result)
                 : CompletableFuture.completedStage(verdict(token, known, credentials));
     }
 

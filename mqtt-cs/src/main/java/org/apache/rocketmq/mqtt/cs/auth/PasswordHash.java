@@ -40,12 +40,14 @@ public final class PasswordHash {
     private final String description;
     private final Predicate<byte[]> check;
     private final @Nullable ScramKeys scram;
+    private final int memoryBytes;
 
     private PasswordHash(String text, HashingFunction function) {
         this.text = text;
         this.description = function.toString();
         this.check = password -> function.check(password, text.getBytes(StandardCharsets.UTF_8));
         this.scram = null;
+        this.memoryBytes = function instanceof Argon2Function argon2 ? argon2.getMemory() * 1_024 : 0;
     }
 
     private PasswordHash(String text, ScramKeys scram) {
@@ -53,6 +55,7 @@ public final class PasswordHash {
         this.description = scram.toString();
         this.check = scram::matches;
         this.scram = scram;
+        this.memoryBytes = 0;
     }
 
     /** @throws IllegalArgumentException with the expected format */
@@ -109,6 +112,11 @@ public final class PasswordHash {
     /** Takes tens of milliseconds, with every result. */
     public boolean matches(byte[] password) {
         return check.test(password);
+    }
+
+    /** The heap that {@link #matches} needs while it runs; 0 if it is little. */
+    int memoryBytes() {
+        return memoryBytes;
     }
 
     /** Returns null if the hash has another format. */

@@ -153,6 +153,15 @@ public final class PacketProperties {
         return userProperties;
     }
 
+    /** The approximate size in memory, in bytes. */
+    public int weight() {
+        int weight = size();
+        for (UserProperty property : userProperties) {
+            weight += 100 + property.name().length() + property.value().length();
+        }
+        return weight;
+    }
+
     /** Size in bytes, without the length field. */
     int size() {
         int size = 0;

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.connect;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Credentials;
@@ -26,6 +28,8 @@ final class ConnectAuthentication {
     private final Authenticator authenticator;
     private final SessionOwner owner;
     private final Credentials credentials;
+    private final LoginAttempt attempt;
+    private final @Nullable String method;
     /** Begins another exchange with the same method; null if the client named none. */
     private final @Nullable Supplier<@Nullable AuthExchange> beginExchange;
 
@@ -34,18 +38,24 @@ final class ConnectAuthentication {
 
     /** @param method Authentication Method of the CONNECT; null if it has none */
     ConnectAuthentication(
-            Authenticator authenticator, SessionOwner owner, Credentials credentials, @Nullable String method) {
+            Authenticator authenticator,
+            SessionOwner owner,
+            Credentials credentials,
+            LoginAttempt attempt,
+            @Nullable String method) {
         this.authenticator = authenticator;
         this.owner = owner;
         this.credentials = credentials;
+        this.attempt = attempt;
+        this.method = method;
         this.beginExchange =
                 method == null ? null : () -> AuthExchange.begin(authenticator, owner, method, credentials);
     }
 
     /** To be called first. Returns false if no authenticator knows the method. */
     boolean begin() {
-        exchange = beginExchange == null ? null : beginExchange.get();
-        return beginExchange == null || exchange != null;
+        exchange = method == null ? null : AuthExchange.begin(authenticator, owner, method, credentials, attempt);
+        return method == null || exchange != null;
     }
 
     /**
@@ -60,7 +70,11 @@ final class ConnectAuthentication {
             Consumer<Verdict> onDone,
             Consumer<Throwable> onFailure) {
         if (exchange == null) {
-            PortCall.call(owner, () -> authenticator.authenticate(credentials), onDone, onFailure);
+            PortCall.call(
+                    owner,
+                    () -> QueuingAuthenticator.authenticate(authenticator, credentials, attempt),
+                    onDone,
+                    onFailure);
             return;
         }
         exchange.next(

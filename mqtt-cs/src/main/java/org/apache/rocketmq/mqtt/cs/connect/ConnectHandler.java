@@ -77,6 +77,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
     private boolean mustMove;
     private @Nullable Future<?> timeout;
     private @Nullable SessionOwnership ownership;
+    private @Nullable PendingLogin login;
 
     /** Continues an authentication in several steps. */
     private Consumer<Packet> onAuth = packet -> {};
@@ -182,13 +183,33 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Credentials credentials = new Credentials(
                 id, connect.login().username(), connect.login().password(), origin.address(), origin.certificate());
         String method = connect.properties().text(Property.AUTHENTICATION_METHOD);
-        ConnectAuthentication authentication =
-                new ConnectAuthentication(node.ports().authenticator(), new ChannelOwner(channel), credentials, method);
+        login = loginOf(connect, credentials);
+        ConnectAuthentication authentication = new ConnectAuthentication(
+                node.ports().authenticator(), new ChannelOwner(channel), credentials, login, method);
         if (authentication.begin()) {
             authenticate(authentication, connect, id, connect.properties().binary(Property.AUTHENTICATION_DATA));
         } else {
             end(Result.UNKNOWN_METHOD, "authentication method " + LogText.of(String.valueOf(method)));
         }
+    }
+
+    private PendingLogin loginOf(Connect connect, Credentials credentials) {
+        ClientId id = credentials.client();
+        Will will = connect.will();
+        int weight = PendingLogin.weightOf(credentials)
+                + connect.properties().weight()
+                + (will == null ? 0 : will.message(id).weight());
+        return new PendingLogin(
+                id,
+                weight,
+                () -> node.connectionLimiter().isAddressBanned(id, null, credentials.remoteAddress(), now()),
+                this::now);
+    }
+
+    private long nanosLeft() {
+        return login == null
+                ? 0
+                : login.nanosLeft(addedAt, node.settings().connectTimeout().toNanos());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the void promise reports to exceptionCaught
@@ -289,12 +310,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (dialect.isMqtt5() && isTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
             return;
         }
-        long left = node.settings().connectTimeout().toNanos() - (now() - addedAt);
         long longest = node.settings()
                 .metadataTimeout()
                 .plus(node.settings().takeoverTimeout())
                 .toNanos();
-        setTimeout(Math.min(left, longest));
+        setTimeout(Math.min(nanosLeft(), longest));
         SessionOwnership requested = new SessionOwnership(
                 loop,
                 new ChannelOwner(channel),
@@ -349,6 +369,11 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("FutureReturnValueIgnored") // channelInactive reports the end
     private void timedOut() {
+        long left = nanosLeft();
+        if (left > 0 && state != State.DONE && ownership == null) {
+            setTimeout(left);
+            return;
+        }
         switch (state) {
             case AWAITING_CONNECT, AWAITING_AUTH -> end(Result.TIMED_OUT, "no " + state + " in time", null);
             case CONNECTING -> {
@@ -404,6 +429,9 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         state = State.DONE;
         meters.of(result).increment();
         cancelTimeout();
+        if (login != null) {
+            login.end();
+        }
         if (ownership != null) {
             ownership.cancel();
         }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.connect;
 import io.netty.channel.Channel;
 import java.time.Instant;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
@@ -43,6 +44,8 @@ public final class ServiceLogin {
     private final NodeServices node;
     private final ConnectMeters meters;
     private final Channel channel;
+    private final long openedAt;
+    private @Nullable PendingLogin login;
     private String clientId = "";
     private @Nullable SessionOwnership ownership;
     private String userName = "";
@@ -67,6 +70,7 @@ public final class ServiceLogin {
         this.node = loop.node();
         this.meters = meters;
         this.channel = channel;
+        this.openedAt = now();
     }
 
     private String address() {
@@ -106,9 +110,15 @@ public final class ServiceLogin {
                 password,
                 address(),
                 ConnectionOrigin.of(channel).certificate());
+        PendingLogin attempt = new PendingLogin(
+                null,
+                PendingLogin.weightOf(credentials),
+                () -> node.connectionLimiter().isAddressBanned(requested, userName, credentials.remoteAddress(), now()),
+                this::now);
+        login = attempt;
         PortCall.call(
                 channel,
-                () -> node.ports().authenticator().authenticate(credentials),
+                () -> QueuingAuthenticator.authenticate(node.ports().authenticator(), credentials, attempt),
                 verdict -> judge(verdict, requested, then),
                 fault -> unavailable("the authentication failed", fault, then));
     }
@@ -184,6 +194,13 @@ public final class ServiceLogin {
         refuse(Result.PROTOCOL_ERROR, RefusedConnects.reasonOf(fault), fault.detail());
     }
 
+    /** The time that the connection gets beyond its time-out, since it has waited for its check; not positive if none. */
+    public long nanosLeft() {
+        return login == null
+                ? 0
+                : login.nanosLeft(openedAt, node.settings().connectTimeout().toNanos());
+    }
+
     /** The authenticator or the metadata has not answered in time. */
     public void giveUp(Callbacks then) {
         String summary = "no answer in time";
@@ -213,6 +230,9 @@ public final class ServiceLogin {
         if (!isDone) {
             isDone = true;
             meters.of(result).increment();
+            if (login != null) {
+                login.end();
+            }
             if (ownership != null) {
                 ownership.cancel();
             }

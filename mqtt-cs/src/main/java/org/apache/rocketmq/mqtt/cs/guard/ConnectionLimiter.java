@@ -240,14 +240,19 @@ public final class ConnectionLimiter {
             reason = RejectReason.OVERLOADED;
         } else if (serviceUser == null && clientBans.isBanned(hash(client.value()), now)) {
             reason = RejectReason.CLIENT_FLAPS;
-        } else if (addressBans.isBanned(keyOf(address), now)
-                && knownClients.getIfPresent(keyOf(client, serviceUser, address)) == null) {
+        } else if (isAddressBanned(client, serviceUser, address, now)) {
             reason = RejectReason.ADDRESS_FAILS;
         }
         if (reason != null) {
             log(reason, client.value(), address);
         }
         return reason;
+    }
+
+    /** Whether too many logins from the address have failed, and this client has not logged in from there before. */
+    public boolean isAddressBanned(ClientId client, @Nullable String serviceUser, String address, long now) {
+        return addressBans.isBanned(keyOf(address), now)
+                && knownClients.getIfPresent(keyOf(client, serviceUser, address)) == null;
     }
 
     /** Counts a failed authentication for the client's address. */

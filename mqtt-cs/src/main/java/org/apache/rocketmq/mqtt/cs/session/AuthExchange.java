@@ -2,6 +2,8 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Continue;
@@ -30,10 +32,20 @@ public final class AuthExchange {
         this.exchange = exchange;
     }
 
-    /** Returns null if the authenticator does not know the method. */
+    /** Begins the exchange of a connected client. */
     public static @Nullable AuthExchange begin(
             Authenticator authenticator, SessionOwner owner, String method, Credentials credentials) {
-        Exchange exchange = authenticator.begin(method, credentials);
+        return begin(authenticator, owner, method, credentials, LoginAttempt.RENEWAL);
+    }
+
+    /** Returns null if the authenticator does not know the method. */
+    public static @Nullable AuthExchange begin(
+            Authenticator authenticator,
+            SessionOwner owner,
+            String method,
+            Credentials credentials,
+            LoginAttempt attempt) {
+        Exchange exchange = QueuingAuthenticator.begin(authenticator, method, credentials, attempt);
         return exchange == null ? null : new AuthExchange(owner, method, exchange);
     }
 

@@ -173,7 +173,7 @@ final class FileAuthenticatorTest {
     void refusesClientsWhenTheQueueIsFull() {
         FileAuthenticator users = open(true);
         List<CompletableFuture<Verdict>> answers = new ArrayList<>();
-        int many = FileAuthenticator.QUEUED_PER_THREAD * 3;
+        int many = VerifierPool.Limits.QUEUED * 2;
         for (int i = 0; i < many; i++) {
             answers.add(users.authenticate(by("c", "alice", "wrong-" + i)).toCompletableFuture());
         }
@@ -183,7 +183,7 @@ final class FileAuthenticatorTest {
                 .count();
         assertThat(refused).isPositive();
         assertThat(meters.discarded("password_queue_full")).isEqualTo(refused);
-        assertThat(answers.get(many - 1)).isCompletedExceptionally();
+        assertThat(answers.get(many - 1).join()).isEqualTo(BAD);
         assertThat(answers.get(0).join()).isEqualTo(BAD);
     }
 

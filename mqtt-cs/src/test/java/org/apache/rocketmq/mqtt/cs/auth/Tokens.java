@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,8 @@ final class Tokens {
     }
 
     static JwtAuthenticator authenticator(JwtSettings settings, Scheduler scheduler, Meters meters, Instant now) {
-        VerifierPool pool = new VerifierPool("token", settings.threads(), 1_024, meters);
+        VerifierPool<CompletionStage<Verdict>> pool = new VerifierPool<>(
+                "token", VerifierPool.Order.OLDEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
         return new JwtAuthenticator(settings, pool, new JwtKeys(settings, scheduler, meters), () -> now);
     }
 
