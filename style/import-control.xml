@@ -62,6 +62,12 @@
       <allow pkg="io.netty.channel"/>
     </subpackage>
 
+    <!-- Counts by hash, for millions of first levels. -->
+    <subpackage name="backend">
+      <allow pkg="com.google.common.hash"/>
+      <allow pkg="io.netty.util.collection"/>
+    </subpackage>
+
     <!-- The cache of entries that readers share. -->
     <subpackage name="read">
       <allow pkg="com.google.common.cache"/>

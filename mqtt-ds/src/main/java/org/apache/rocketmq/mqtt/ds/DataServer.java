@@ -115,7 +115,7 @@ public final class DataServer implements AutoCloseable {
      * The metadata that the data server needs.
      *
      * @param routes must have the filters of all stored sessions before {@link #start}
-     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code queues/} and {@code topic/} are
+     * @param bookmarks names with {@code broker/}, {@code buckets/}, {@code feed/}, {@code queues/} and {@code topic} are
      *     reserved
      */
     public record Metadata(
@@ -183,12 +183,7 @@ public final class DataServer implements AutoCloseable {
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
         parents = new ParentTopics(settings.defaultParentTopic(), reserved);
         topics = new TopicDirectory(
-                cluster,
-                settings.autoCreateTopics(),
-                settings.topicQueues(),
-                settings.defaultParentTopic(),
-                Set.copyOf(ownTopics()),
-                meters);
+                cluster, settings.forTopics(), settings.defaultParentTopic(), Set.copyOf(ownTopics()), meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
         buckets = new BucketUse(
@@ -247,6 +242,7 @@ public final class DataServer implements AutoCloseable {
                 cluster,
                 parents,
                 topics,
+                () -> gateways.nodes().allSupport(Feature.FLEETS),
                 queues,
                 metadata.bookmarks(),
                 metadata.retained(),
@@ -301,6 +297,7 @@ public final class DataServer implements AutoCloseable {
                     .toCompletableFuture()
                     .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
+            backend.prepare().toCompletableFuture().get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
             noticeQueues.start(settings.refreshInterval());
             routes.listen(interestedNodes);

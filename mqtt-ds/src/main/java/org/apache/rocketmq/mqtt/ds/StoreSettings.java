@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
+import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.read.ReadSettings;
 import org.apache.rocketmq.mqtt.ds.send.BrokerChoice;
@@ -33,6 +34,7 @@ import org.apache.rocketmq.mqtt.ds.send.SendSettings;
  * @param brokerChoice which messages are stored on the same broker
  * @param maxFileLightQueues budget of a broker that keeps each light queue in a file
  * @param hasPrivateP2p whether a message that addresses one client is kept from subscribers
+ * @param maxNumberedTopics limit of the created topics in one series of names with digits
  */
 public record StoreSettings(
         List<String> nameServers,
@@ -56,7 +58,8 @@ public record StoreSettings(
         boolean deliverFromMemory,
         BrokerChoice brokerChoice,
         int maxFileLightQueues,
-        boolean hasPrivateP2p) {
+        boolean hasPrivateP2p,
+        int maxNumberedTopics) {
 
     /** Bytes of a message that brokers can take. */
     public static final int LARGEST_MESSAGE = SendSettings.LARGEST_MESSAGE;
@@ -69,6 +72,7 @@ public record StoreSettings(
             throw new IllegalArgumentException("nameServers: none (expected: at least one host:port)");
         }
         atLeast("topicQueues", topicQueues, 1);
+        atLeast("maxNumberedTopics", maxNumberedTopics, 0);
         atLeast("maxFileLightQueues", maxFileLightQueues, 1);
         atLeast("sendTimeout in ms", sendTimeout.toMillis(), 1);
         atLeast("storeTimeout in ms", storeTimeout.toMillis(), 0);
@@ -77,6 +81,56 @@ public record StoreSettings(
         atLeast("pendingMemory in bytes", pendingMemory, 1 << 16);
         atLeast("sweepInterval in ms", sweepInterval.toMillis(), 1);
         atLeast("refreshInterval in ms", refreshInterval.toMillis(), 1);
+    }
+
+    /** With the default limit of numbered topics. */
+    public StoreSettings(
+            List<String> nameServers,
+            ClusterAccess access,
+            String defaultParentTopic,
+            String dispatchTopic,
+            String retryTopic,
+            String notifyRetryTopic,
+            Set<String> reservedTopics,
+            boolean autoCreateTopics,
+            int topicQueues,
+            Set<String> feedTopics,
+            Duration sendTimeout,
+            Duration storeTimeout,
+            Duration pullHold,
+            long windowMemory,
+            long pendingMemory,
+            Duration sweepInterval,
+            Duration refreshInterval,
+            boolean awaitSlave,
+            boolean deliverFromMemory,
+            BrokerChoice brokerChoice,
+            int maxFileLightQueues,
+            boolean hasPrivateP2p) {
+        this(
+                nameServers,
+                access,
+                defaultParentTopic,
+                dispatchTopic,
+                retryTopic,
+                notifyRetryTopic,
+                reservedTopics,
+                autoCreateTopics,
+                topicQueues,
+                feedTopics,
+                sendTimeout,
+                storeTimeout,
+                pullHold,
+                windowMemory,
+                pendingMemory,
+                sweepInterval,
+                refreshInterval,
+                awaitSlave,
+                deliverFromMemory,
+                brokerChoice,
+                maxFileLightQueues,
+                hasPrivateP2p,
+                TopicRules.DEFAULT_MAX_NUMBERED);
     }
 
     /** With the default budget of light queues, and without private messages. */
@@ -187,6 +241,11 @@ public record StoreSettings(
                 awaitSlave,
                 deliverFromMemory,
                 brokerChoice);
+    }
+
+    TopicRules forTopics() {
+        return new TopicRules(
+                autoCreateTopics, topicQueues, maxNumberedTopics, reservedTopics, storeTimeout.dividedBy(2));
     }
 
     ReadSettings forReading() {

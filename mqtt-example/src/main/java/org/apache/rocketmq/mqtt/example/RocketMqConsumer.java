@@ -31,6 +31,10 @@ public final class RocketMqConsumer implements Program {
                 .with("group", "demo_consumer", "consumer group: its members share the messages")
                 .with("old", "false", "true: also print messages from before the start")
                 .with("answer", "", "text for devices that wait for an answer (see MqttRequest); empty: none")
+                .with(
+                        "default-topic",
+                        "MQTT_DEFAULT",
+                        "defaultParentTopic of the gateway, for answers to other first levels")
                 .with("receipts", "false", "true: print receipts in place of the messages of the topic")
                 .with("count", 0, "stop after so many messages; 0: never")
                 .with("timeout", 0, "give up after so many seconds; 0: never");
@@ -64,7 +68,7 @@ public final class RocketMqConsumer implements Program {
             try {
                 for (MessageExt message : messages) {
                     if (message.getBornTimestamp() >= since) {
-                        answer(message, options.text("answer"), answers);
+                        answer(message, options, answers);
                         countdown.print(
                                 isReceipts ? new String(message.getBody(), StandardCharsets.UTF_8) : line(message));
                     }
@@ -88,16 +92,19 @@ public final class RocketMqConsumer implements Program {
         }
     }
 
-    private static void answer(MessageExt request, String text, DefaultMQProducer answers) throws Exception {
+    private static void answer(MessageExt request, Options options, DefaultMQProducer answers) throws Exception {
+        String text = options.text("answer");
         if (!text.isEmpty() && request.getProperty(DeviceProperty.RESPONSE_TOPIC) != null) {
-            answers.send(answerTo(request, text));
+            answers.send(answerTo(request, text, options.text("default-topic")));
         }
     }
 
-    /** An ordinary message to the topic that the device named. */
-    static Message answerTo(MessageExt request, String text) {
+    /** An ordinary message to the topic that the device named. A random first level must not become a RocketMQ topic. */
+    static Message answerTo(MessageExt request, String text, String defaultTopic) {
         String topic = request.getProperty(DeviceProperty.RESPONSE_TOPIC);
-        Message answer = new Message(LightQueue.parentTopicOf(topic), text.getBytes(StandardCharsets.UTF_8));
+        String parent = LightQueue.parentTopicOf(topic);
+        Message answer = new Message(
+                parent.equals(request.getTopic()) ? parent : defaultTopic, text.getBytes(StandardCharsets.UTF_8));
         answer.putUserProperty(DeviceProperty.TOPIC, topic);
         String correlation = request.getProperty(DeviceProperty.CORRELATION);
         if (correlation != null) {

@@ -21,6 +21,10 @@ public final class RocketMqProducer implements Program {
                 .with("namesrv", "127.0.0.1:9876", "RocketMQ name server")
                 .with("way", "plain", "plain: to a topic; queue: into the light queue of a topic; p2p: to one client")
                 .with("topic", "demo", "RocketMQ topic = first level of the MQTT topic")
+                .with(
+                        "default-topic",
+                        "MQTT_DEFAULT",
+                        "defaultParentTopic of the gateway: as --topic, it takes any first level")
                 .with("mqtt-topic", "", "MQTT topic, for example demo/r/1 (plain: optional, queue: needed)")
                 .with("client-id", "", "p2p: the receiving client; it needs no subscription")
                 .with("payload", "hello", "text; %d in it becomes the number of the message")
@@ -87,6 +91,10 @@ public final class RocketMqProducer implements Program {
             case "p2p" -> toClient(message, options.text("client-id"));
             default -> plain(message, options.text("mqtt-topic"));
         }
+        String mqttTopic = message.getProperty(DeviceProperty.TOPIC);
+        if (mqttTopic != null && !topic.equals(options.text("default-topic"))) {
+            checkParent(message, mqttTopic);
+        }
         if (!options.text("receipt").isEmpty()) {
             message.putUserProperty("mqttReceipt", options.text("receipt"));
         }
@@ -94,9 +102,8 @@ public final class RocketMqProducer implements Program {
     }
 
     /** Without the property, the MQTT topic is the RocketMQ topic. */
-    private static void plain(Message message, String mqttTopic) throws UsageException {
+    private static void plain(Message message, String mqttTopic) {
         if (!mqttTopic.isEmpty()) {
-            checkParent(message, mqttTopic);
             message.putUserProperty(DeviceProperty.TOPIC, mqttTopic);
         }
     }
@@ -106,7 +113,6 @@ public final class RocketMqProducer implements Program {
         if (mqttTopic.isEmpty()) {
             throw new UsageException("--mqtt-topic: missing (expected: with --way queue)");
         }
-        checkParent(message, mqttTopic);
         message.putUserProperty(DeviceProperty.TOPIC, mqttTopic);
         message.putUserProperty(LightQueue.DISPATCH_PROPERTY, LightQueue.nameOf(mqttTopic));
     }

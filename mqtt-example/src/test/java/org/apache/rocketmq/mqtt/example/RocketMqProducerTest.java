@@ -55,7 +55,11 @@ class RocketMqProducerTest {
         MessageExt request = new MessageExt();
         request.putUserProperty("mqttResponseTopic", "home/answers/7");
         request.putUserProperty("mqttCorrelation", "cmVxdWVzdA==");
-        Message answer = RocketMqConsumer.answerTo(request, "yes");
+        request.setTopic("other");
+        assertThat(RocketMqConsumer.answerTo(request, "yes", "SHARED").getTopic())
+                .isEqualTo("SHARED");
+        request.setTopic("home");
+        Message answer = RocketMqConsumer.answerTo(request, "yes", "SHARED");
         assertThat(answer.getTopic()).isEqualTo("home");
         assertThat(answer.getProperties())
                 .containsEntry("originMqttTopic", "home/answers/7")

@@ -323,7 +323,8 @@ public record Settings(
                     default -> BrokerChoice.FIRST_LEVEL;
                 },
                 checked.get(RocketMqKeys.MAX_FILE_LIGHT_QUEUES),
-                checked.get(AclKeys.PRIVATE_P2P));
+                checked.get(AclKeys.PRIVATE_P2P),
+                checked.get(RocketMqKeys.MAX_NUMBERED_TOPICS));
     }
 
     static ConnectSettings connect(Validation checked, List<Listener> listeners) {

@@ -36,6 +36,7 @@ public final class GatewayExtension implements ParameterResolver {
                 "MQTT_BIND_ADDRESS", "127.0.0.1",
                 "MQTT_MQTT_PORT", "0",
                 "MQTT_MAX_TOPIC_LENGTH", "65535",
+                "MQTT_MAX_NUMBERED_TOPICS", "1000", // each test has a topic of its own
                 "MQTT_EXPORTER_PORT", "0"));
         environment.putAll(RocketMqUnderTest.gatewayKeys());
         environment.putAll(more);

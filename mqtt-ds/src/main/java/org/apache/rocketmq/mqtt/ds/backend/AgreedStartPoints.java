@@ -68,13 +68,22 @@ record AgreedStartPoints(Bookmarks bookmarks) {
 
     /** All start points of a handler among loaded entries, by topic. */
     static Map<String, StartPoint> in(Map<String, Long> loaded, String handler) {
-        Map<String, StartPoint> starts = new HashMap<>();
         String prefix = PREFIX + handler + '/';
-        for (String name : loaded.keySet()) {
-            if (name.startsWith(prefix) && name.endsWith("/")) {
-                starts.put(name.substring(prefix.length(), name.length() - 1), marks(loaded, name));
+        Map<String, Map<String, Long>> byTopic = new HashMap<>();
+        loaded.forEach((name, value) -> {
+            int end = name.startsWith(prefix) ? name.indexOf('/', prefix.length()) : -1;
+            if (end >= 0) {
+                byTopic.computeIfAbsent(name.substring(prefix.length(), end), first -> new HashMap<>())
+                        .put(name, value);
             }
-        }
+        });
+        Map<String, StartPoint> starts = new HashMap<>();
+        byTopic.forEach((topic, entries) -> {
+            String counter = prefix(handler, topic);
+            if (entries.containsKey(counter)) {
+                starts.put(topic, marks(entries, counter));
+            }
+        });
         return starts;
     }
 

@@ -8,7 +8,6 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 
 /**
  * Shared by all shards. {@code allowed} tests whether a topic may be read, {@code direct} whether backend services may
@@ -16,8 +15,7 @@ import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
  */
 record BackendContext(
         Cluster cluster,
-        TopicDirectory topics,
-        TopicDiscovery discovery,
+        SubscribedLevels levels,
         Bookmarks bookmarks,
         Scheduler scheduler,
         Executor owner,

@@ -4,16 +4,15 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -54,25 +53,21 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     private final BackendContext context;
     private final ParentTopics parents;
     private final ServiceReceipts receipts;
-    /** By topic. Changed by the thread that reports routes. */
-    private final Map<String, Demand> demands = new ConcurrentHashMap<>();
+    private final SubscribedLevels levels;
+    private final NewTopicStart newTopicStart;
 
+    private Set<String> listed = Set.of();
     private List<RepeatingTask> tasks = List.of();
     private List<TopicShard> shards = List.of();
 
-    /** Lasts from the first filter for a topic until the last one is removed. */
-    private static final class Demand {
-        int filters;
-        /** Whether the nodes have agreed on a start point, so that further subscriptions need not wait. */
-        volatile boolean hasStart;
-    }
-
+    /** @param allAwaitTopics false while a gateway needs a start point also for a level without a topic */
     public BackendReader(
             Set<String> directTopics,
             Duration pullHold,
             Cluster cluster,
             ParentTopics parents,
             TopicDirectory topics,
+            BooleanSupplier allAwaitTopics,
             QueueDirectory queues,
             Bookmarks bookmarks,
             RetainedStore retained,
@@ -91,10 +86,16 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                 receipts,
                 meters.discard("feed_no_topic"),
                 meters.discard("feed_invalid_property"));
+        this.newTopicStart = new NewTopicStart(bookmarks, owner);
+        this.levels = new SubscribedLevels(
+                level ->
+                        level.equals(parents.defaultTopic()) || cluster.routes().mayExist(level),
+                level -> allAwaitTopics.getAsBoolean() ? exists(topics, level) : CompletableFuture.completedStage(true),
+                new LevelChanges(),
+                System::nanoTime);
         this.context = new BackendContext(
                 cluster,
-                topics,
-                new TopicDiscovery(cluster.routes()::topics, owner),
+                levels,
                 bookmarks,
                 scheduler,
                 owner,
@@ -118,13 +119,37 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         new LogThrottle(System::nanoTime)));
     }
 
+    private static CompletionStage<Boolean> exists(TopicDirectory topics, String topic) {
+        return topics.existsOnBroker(topic).exceptionally(fault -> {
+            LOG.debug("topic={} is read when it is listed: {}", topic, fault.toString());
+            return false;
+        });
+    }
+
     public ServiceReceipts receipts() {
         return receipts;
     }
 
+    /** Must complete before routes are reported. */
+    public CompletionStage<Void> prepare() {
+        Cluster cluster = context.cluster();
+        return cluster.routes()
+                .topics()
+                .exceptionallyCompose(fault -> cluster.routes().topics())
+                .exceptionally(fault -> {
+                    LOG.debug("each subscribed first level is looked up by itself: {}", fault.toString());
+                    return Set.of();
+                })
+                .thenCompose(topics -> cluster.commitLogs().marksOfLastRun())
+                .thenCompose(newTopicStart::load);
+    }
+
     /** To be called when all stored routes are known. Completes when a node reads the messages to single clients. */
     public CompletionStage<Void> start(Duties duties, long refreshMillis) {
+        levels.started();
         context.owner().execute(context.subscribed()::started);
+        TopicDiscovery discovery = new TopicDiscovery(
+                context.cluster().routes()::topics, this::onTopics, context.owner(), System::nanoTime);
         CommitLogTracker commitLogs = context.cluster().commitLogs();
         return commitLogs
                 .marksOfLastRun()
@@ -136,6 +161,10 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                                     .mapToObj(number -> new TopicShard(number, context, directFrom))
                                     .toList();
                             tasks = List.of(
+                                    context.scheduler()
+                                            .every(
+                                                    Math.min(refreshMillis, TopicDiscovery.SHORTEST_PAUSE_MILLIS),
+                                                    () -> discovery.poll(levels.tick(), refreshMillis)),
                                     every(refreshMillis, ShardReader::refresh),
                                     every(SAVE_MILLIS, ShardReader::save),
                                     every(SAVE_MILLIS, ShardReader::forgetUnsubscribed));
@@ -148,12 +177,35 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         return context.scheduler().every(pauseMillis, () -> shards.forEach(shard -> shard.ifAssigned(action)));
     }
 
+    private void onTopics(Set<String> topics) {
+        levels.onTopics(topics);
+        if (!topics.equals(listed)) {
+            listed = topics;
+            shards.forEach(shard -> shard.ifAssigned(ShardReader::discoverTopics));
+        }
+        context.owner().execute(this::moveNewTopicStart); // after the tasks for the topics that were found
+    }
+
+    private void moveNewTopicStart() {
+        Cluster cluster = context.cluster();
+        if (cluster.answering().containsAll(cluster.expected())) {
+            newTopicStart.onListed(
+                    cluster.commitLogs().knownMarks(), System.nanoTime(), context.subscribed()::storeLateStarts);
+        } else {
+            newTopicStart.onIncompleteList();
+        }
+    }
+
     /** Completes when messages of backend services that match a subscribed filter are read from now on. */
     public CompletionStage<Void> startReading(TopicFilter filter) {
         Set<String> topics = topicsOf(filter);
-        List<Demand> present =
-                topics.stream().map(demands::get).filter(Objects::nonNull).toList();
-        if (present.size() == topics.size() && present.stream().allMatch(demand -> demand.hasStart)) {
+        return levels.check(topics.iterator().next()).thenCompose(checked -> agreeOnStarts(topics));
+    }
+
+    private CompletionStage<Void> agreeOnStarts(Set<String> topics) {
+        List<SubscribedLevels.Demand> present =
+                topics.stream().map(levels::demandOf).filter(Objects::nonNull).toList();
+        if (present.stream().allMatch(demand -> demand.hasStart)) {
             return CompletableFuture.completedStage(null);
         }
         return Stages.start(
@@ -167,29 +219,36 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     @Override
     public void added(TopicFilter filter) {
-        for (String topic : topicsOf(filter)) {
-            Demand demand = demands.getOrDefault(topic, new Demand());
-            if (++demand.filters == 1) {
-                context.owner().execute(() -> {
-                    context.subscribed().add(topic);
-                    forEachReaderOf(topic, reader -> reader.subscribed(topic));
-                });
-                demands.put(topic, demand); // last, so that the task of a caller who sees it follows the one above
-            }
-        }
+        topicsOf(filter).forEach(levels::add);
     }
 
     @Override
     public void removed(TopicFilter filter) {
-        for (String topic : topicsOf(filter)) {
-            Demand demand = demands.get(topic);
-            if (demand != null && --demand.filters == 0) {
-                demands.remove(topic);
-                context.owner().execute(() -> {
-                    context.subscribed().remove(topic);
-                    forEachReaderOf(topic, reader -> reader.unsubscribed(topic));
-                });
-            }
+        topicsOf(filter).forEach(levels::remove);
+    }
+
+    @Override
+    public void joined(TopicFilter filter, String node) {
+        topicsOf(filter).forEach(levels::subscribedElsewhere);
+    }
+
+    /** Hands the changes over to the scheduler's thread. */
+    private final class LevelChanges implements SubscribedLevels.Listener {
+
+        @Override
+        public void subscribed(String topic, boolean isLate) {
+            context.owner().execute(() -> {
+                context.subscribed().add(topic, isLate ? newTopicStart.get() : null);
+                forEachReaderOf(topic, reader -> reader.subscribed(topic));
+            });
+        }
+
+        @Override
+        public void unsubscribed(String level) {
+            context.owner().execute(() -> {
+                context.subscribed().remove(level);
+                forEachReaderOf(level, reader -> reader.unsubscribed(level));
+            });
         }
     }
 

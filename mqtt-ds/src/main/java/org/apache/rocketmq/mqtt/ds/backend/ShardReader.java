@@ -29,6 +29,9 @@ final class ShardReader implements ShardAssignment {
     private static final long PAUSE_MILLIS = 500;
     private static final long KEEP_NANOS = 10_000_000_000L;
 
+    /** Deletions at a time. The metadata of an earlier release can have a start point for each device. */
+    private static final int MOST_FORGETTING = 8;
+
     private final BackendContext context;
     private final TopicStart directFrom;
     private final String duty;
@@ -41,6 +44,7 @@ final class ShardReader implements ShardAssignment {
     private final TopicReaders direct;
     private final Map<String, Long> unsubscribedSince = new HashMap<>(); // topic to nanoseconds
     private final Map<String, CompletableFuture<Void>> forgetting = new HashMap<>();
+    private final Set<String> stored = new HashSet<>(); // topics with entries in the metadata
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private boolean loaded;
     private volatile boolean over;
@@ -68,9 +72,8 @@ final class ShardReader implements ShardAssignment {
                 context.owner(),
                 context.pullTerms());
         Predicate<String> allowed = inShard.and(context.allowed());
-        routed = new TopicReaders(context.cluster(), context.topics(), allowed, shard, context.routedHandler());
-        direct = new TopicReaders(
-                context.cluster(), context.topics(), allowed.and(context.direct()), shard, context.directHandler());
+        routed = new TopicReaders(context.cluster(), allowed, shard, context.routedHandler());
+        direct = new TopicReaders(context.cluster(), allowed.and(context.direct()), shard, context.directHandler());
     }
 
     @Override
@@ -112,6 +115,8 @@ final class ShardReader implements ShardAssignment {
         checkpoints.delete(direct.name(), context.direct().negate());
         Set<String> known = new HashSet<>(agreed.keySet());
         known.addAll(checkpoints.topics(routed.name()));
+        stored.addAll(known);
+        context.levels().onTopics(checkpoints.topics(routed.name())); // the list lacks those of a broker that is away
         long longAgo = System.nanoTime() - KEEP_NANOS; // forget them at once: nothing reads them now
         known.stream().filter(topic -> !isSubscribed(topic)).forEach(topic -> unsubscribedSince.put(topic, longAgo));
         subscribed.topics().stream()
@@ -123,6 +128,9 @@ final class ShardReader implements ShardAssignment {
 
     private boolean isSubscribed(String topic) {
         return subscribed.has(topic)
+                || context.levels().demandOf(topic) != null // its task has not run yet
+                || (context.cluster().routes().mayExist(topic)
+                        && context.levels().isWaiting(topic))
                 || (subscribed.has(AgreedStartPoints.ALL) && context.allowed().test(topic));
     }
 
@@ -135,7 +143,12 @@ final class ShardReader implements ShardAssignment {
         if (!loaded || over) {
             return;
         }
-        unsubscribedSince.keySet().removeIf(this::isSubscribed);
+        if (topic.equals(AgreedStartPoints.ALL)) {
+            unsubscribedSince.keySet().removeIf(this::isSubscribed);
+        } else {
+            unsubscribedSince.remove(topic);
+            stored.add(topic);
+        }
         CompletionStage<Void> forgotten = topic.equals(AgreedStartPoints.ALL)
                 ? Stages.all(forgetting.values())
                 : forgetting.getOrDefault(topic, CompletableFuture.completedFuture(null));
@@ -191,9 +204,20 @@ final class ShardReader implements ShardAssignment {
                 .map(Map.Entry::getKey)
                 .toList();
         due.forEach(topic -> {
-            unsubscribedSince.remove(topic);
-            forget(topic);
+            if (!mayHaveEntries(topic)) {
+                unsubscribedSince.remove(topic);
+            } else if (forgetting.size() < MOST_FORGETTING) {
+                unsubscribedSince.remove(topic);
+                forget(topic);
+            }
         });
+    }
+
+    private boolean mayHaveEntries(String topic) {
+        return topic.equals(AgreedStartPoints.ALL)
+                || stored.contains(topic)
+                || routed.startOf(topic) != null
+                || context.cluster().routes().mayExist(topic);
     }
 
     /** Loads the start point before it checks for subscriptions: if another node uses it later, nothing is deleted. */
@@ -210,7 +234,9 @@ final class ShardReader implements ShardAssignment {
                 .whenCompleteAsync(
                         (forgotten, fault) -> {
                             forgetting.remove(topic);
-                            if ((fault != null || !forgotten) && !isSubscribed(topic)) {
+                            if (fault == null && forgotten) {
+                                stored.remove(topic);
+                            } else if (!isSubscribed(topic)) {
                                 unsubscribedNow(topic);
                             }
                             done.complete(null);
@@ -234,7 +260,7 @@ final class ShardReader implements ShardAssignment {
                                                 if (fault != null || !deleted) {
                                                     checkpoints.restore(taken);
                                                     if (start != null && !topic.equals(AgreedStartPoints.ALL)) {
-                                                        routed.reopen(topic, start);
+                                                        routed.read(topic, start);
                                                     }
                                                 }
                                             },
@@ -246,17 +272,13 @@ final class ShardReader implements ShardAssignment {
     void refresh() {
         routed.refresh();
         direct.refresh();
-        discoverTopics();
     }
 
-    private void discoverTopics() {
-        if (over || (!routed.isReadingAll() && !direct.isReadingAll())) {
-            return;
-        }
-        context.discovery().request(topics -> {
-            routed.onTopics(topics);
-            direct.onTopics(topics);
-        });
+    /** Uses the last list of the topics. */
+    void discoverTopics() {
+        Set<String> topics = context.cluster().routes().listed();
+        routed.onTopics(topics);
+        direct.onTopics(topics);
     }
 
     void save() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -24,11 +25,13 @@ final class SubscribedTopics {
 
     private static final class Entry {
         final boolean resumed;
+        final @Nullable StartPoint since;
 
         @Nullable
         CompletableFuture<TopicStart> start; // null: not requested yet, or the request failed
 
-        Entry(boolean resumed) {
+        Entry(boolean resumed, @Nullable StartPoint since) {
+            this.since = since;
             this.resumed = resumed;
         }
     }
@@ -43,8 +46,9 @@ final class SubscribedTopics {
         started = true;
     }
 
-    void add(String topic) {
-        entries.put(topic, new Entry(!started));
+    /** @param since where to start if subscribers may have waited for the topic; otherwise null */
+    void add(String topic, @Nullable StartPoint since) {
+        entries.put(topic, new Entry(!started, since));
     }
 
     void remove(String topic) {
@@ -79,9 +83,11 @@ final class SubscribedTopics {
         }
         CompletableFuture<TopicStart> start = new CompletableFuture<>();
         entry.start = start;
-        CompletionStage<StartPoint> proposal = entry.resumed
-                ? cluster.commitLogs().marksOfLastRun()
-                : cluster.commitLogs().refreshAll();
+        CompletionStage<StartPoint> proposal = entry.since != null
+                ? CompletableFuture.completedStage(entry.since)
+                : entry.resumed
+                        ? cluster.commitLogs().marksOfLastRun()
+                        : cluster.commitLogs().refreshAll();
         proposal.thenCompose(marks -> starts.agree(RoutedMessageHandler.NAME, topic, marks))
                 .whenCompleteAsync(
                         (from, fault) -> {
@@ -94,6 +100,14 @@ final class SubscribedTopics {
                         },
                         owner);
         return start;
+    }
+
+    /** Completes when the metadata has a start point for each topic that subscribers may have waited for. */
+    CompletionStage<Void> storeLateStarts() {
+        return Stages.all(entries.entrySet().stream()
+                .filter(each -> each.getValue().since != null)
+                .map(each -> start(each.getKey()))
+                .toList());
     }
 
     private TopicStart startOf(Entry entry, StartPoint from) {

@@ -1,49 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lists the topics once for all shards that ask at the same time. Owned by the scheduler's thread. */
+/** Lists the topics of the cluster, more often while subscribers wait for one. Owned by the scheduler's thread. */
 final class TopicDiscovery {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicDiscovery.class);
 
+    static final long SHORTEST_PAUSE_MILLIS = 200;
+
     private final Supplier<CompletionStage<Set<String>>> topics;
+    private final Consumer<Set<String>> receiver;
     private final Executor owner;
-    private final List<Consumer<Set<String>>> waiting =
-            new ArrayList<>(); // emptied by the task that the first one adds
+    private final LongSupplier nanos;
+    private long answeredAtNanos;
+    private long leastPauseMillis;
+    private boolean asking;
 
-    TopicDiscovery(Supplier<CompletionStage<Set<String>>> topics, Executor owner) {
+    TopicDiscovery(
+            Supplier<CompletionStage<Set<String>>> topics,
+            Consumer<Set<String>> receiver,
+            Executor owner,
+            LongSupplier nanos) {
         this.topics = topics;
+        this.receiver = receiver;
         this.owner = owner;
+        this.nanos = nanos;
+        this.answeredAtNanos = nanos.getAsLong();
     }
 
-    /** The receiver gets a list that is requested after this call, or nothing if the request fails. */
-    void request(Consumer<Set<String>> receiver) {
-        waiting.add(receiver);
-        if (waiting.size() == 1) {
-            owner.execute(this::ask);
+    /** Asks if the pause is over. It is at least a millisecond for each topic, and the longest one after a failure. */
+    void poll(long wantedPauseMillis, long longestPauseMillis) {
+        long pause = Math.min(longestPauseMillis, Math.max(wantedPauseMillis, leastPauseMillis));
+        if (asking || nanos.getAsLong() - answeredAtNanos < TimeUnit.MILLISECONDS.toNanos(pause)) {
+            return;
         }
-    }
-
-    private void ask() {
-        List<Consumer<Set<String>>> receivers = List.copyOf(waiting);
-        waiting.clear();
+        asking = true;
         topics.get()
                 .whenCompleteAsync(
                         (found, fault) -> {
-                            if (fault == null) {
-                                receivers.forEach(receiver -> receiver.accept(found));
-                            } else {
+                            asking = false;
+                            answeredAtNanos = nanos.getAsLong();
+                            leastPauseMillis = fault == null ? found.size() : Long.MAX_VALUE;
+                            if (fault != null) {
                                 LOG.warn("the name server does not list its topics: {}", fault.toString());
+                            } else if (!found.isEmpty()) {
+                                receiver.accept(found);
                             }
                         },
                         owner);

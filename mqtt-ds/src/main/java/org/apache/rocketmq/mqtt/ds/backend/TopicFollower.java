@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.backend;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -116,7 +117,7 @@ public final class TopicFollower implements Duty {
             this.sure = sure;
             ShardContext context = new ShardContext(
                     ConsumeQueue.at(cluster.calls(), PULL_HOLD_MILLIS), checkpoints, this, scheduler, owner, pullTerms);
-            this.readers = new TopicReaders(cluster, topics, topic::equals, context, handler);
+            this.readers = new TopicReaders(cluster, topic::equals, context, handler);
         }
 
         @Override
@@ -134,8 +135,8 @@ public final class TopicFollower implements Duty {
             if (over) {
                 return;
             }
-            cluster.commitLogs()
-                    .refreshAll()
+            topics.resolve(topic)
+                    .thenCompose(created -> cluster.commitLogs().refreshAll())
                     .thenCompose(
                             now -> new AgreedStartPoints(bookmarks).agree(handler.name(), topic, firstStartPoint(now)))
                     .thenCombineAsync(bookmarks.load(ShardCheckpoints.PREFIX), this::read, owner)
@@ -151,9 +152,18 @@ public final class TopicFollower implements Duty {
                 checkpoints.load(found, handler.name(), topic::equals);
                 readers.read(topic, new TopicStart(from, true));
                 tasks = List.of(
-                        scheduler.every(SAVE_MILLIS, saver::save), scheduler.every(REFRESH_MILLIS, readers::refresh));
+                        scheduler.every(SAVE_MILLIS, saver::save),
+                        scheduler.every(RETRY_MILLIS, this::findQueues),
+                        scheduler.every(REFRESH_MILLIS, readers::refresh));
             }
             return null;
+        }
+
+        /** The name server learns of a new topic a moment after its creation. */
+        private void findQueues() {
+            if (!topics.isMissing(topic)) {
+                readers.onTopics(Set.of(topic));
+            }
         }
 
         /** @return completes when no message is being handled and the position is stored */

@@ -8,15 +8,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
-import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,10 +20,8 @@ import org.slf4j.LoggerFactory;
 final class TopicReaders {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicReaders.class);
-    private static final TopicQueues NO_QUEUES = new TopicQueues(List.of(), List.of());
 
     private final Cluster cluster;
-    private final TopicDirectory directory;
     private final Predicate<String> allowed;
     private final ShardContext context;
     private final BackendMessageHandler handler;
@@ -37,14 +30,8 @@ final class TopicReaders {
     private boolean closed;
 
     /** @param allowed topics to read when all are wanted */
-    TopicReaders(
-            Cluster cluster,
-            TopicDirectory directory,
-            Predicate<String> allowed,
-            ShardContext context,
-            BackendMessageHandler handler) {
+    TopicReaders(Cluster cluster, Predicate<String> allowed, ShardContext context, BackendMessageHandler handler) {
         this.cluster = cluster;
-        this.directory = directory;
         this.allowed = allowed;
         this.context = context;
         this.handler = handler;
@@ -54,14 +41,13 @@ final class TopicReaders {
         return handler.name();
     }
 
-    /** Reads a topic. Creates it if it is missing and the settings allow it. */
+    /** Reads a topic, as soon as it exists. */
     void read(String topic, TopicStart from) {
-        read(topic, from, this::lookUpOrCreate);
-    }
-
-    /** Reads a topic again after {@link #close(String)}, if it still exists. */
-    void reopen(String topic, TopicStart from) {
-        read(topic, from, this::lookUp);
+        if (!closed && !readers.containsKey(topic)) {
+            TopicReader reader = new TopicReader(topic, from);
+            readers.put(topic, reader);
+            reader.refresh();
+        }
     }
 
     /** Where reading a topic started; null if it is not read. */
@@ -81,46 +67,21 @@ final class TopicReaders {
         allFrom = null;
     }
 
-    boolean isReadingAll() {
-        return allFrom != null;
-    }
-
     void refresh() {
-        readers.values().forEach(TopicReader::refresh);
+        readers.values().stream()
+                .filter(reader -> cluster.routes().mayExist(reader.topic))
+                .forEach(TopicReader::refresh);
     }
 
+    /** These topics exist. */
     void onTopics(Set<String> topics) {
+        readers.values().stream()
+                .filter(reader -> reader.queues.isEmpty() && topics.contains(reader.topic))
+                .forEach(TopicReader::refresh);
         TopicStart from = allFrom;
         if (from != null) {
-            topics.stream().filter(allowed).forEach(topic -> read(topic, from, this::lookUp));
+            topics.stream().filter(allowed).forEach(topic -> read(topic, from));
         }
-    }
-
-    private void read(String topic, TopicStart from, Function<String, CompletionStage<TopicQueues>> lookUp) {
-        if (!closed && !readers.containsKey(topic)) {
-            TopicReader reader = new TopicReader(topic, from, lookUp);
-            readers.put(topic, reader);
-            reader.refresh();
-        }
-    }
-
-    /** A missing topic has no queues: its messages are in the default topic, which is read under its own name. */
-    private CompletionStage<TopicQueues> lookUpOrCreate(String topic) {
-        if (directory.isMissing(topic)) {
-            return CompletableFuture.completedStage(NO_QUEUES);
-        }
-        return cluster.routes()
-                .queues(topic)
-                .thenCompose(found -> found.isPresent()
-                        ? CompletableFuture.completedStage(found.get())
-                        : directory.resolve(topic).thenApply(made -> directory.isMissing(topic) ? NO_QUEUES : made));
-    }
-
-    private CompletionStage<TopicQueues> lookUp(String topic) {
-        return cluster.routes()
-                .queues(topic)
-                .thenApply(found ->
-                        found.orElseThrow(() -> new GatewayException(Category.RETRY, "topic " + topic + " is gone")));
     }
 
     Set<String> topics() {
@@ -144,25 +105,24 @@ final class TopicReaders {
 
         private final String topic;
         private final TopicStart start;
-        private final Function<String, CompletionStage<TopicQueues>> lookUp;
         private final Map<QueueAddress, ConsumeQueueReader> queues = new HashMap<>();
         private boolean over;
 
-        TopicReader(String topic, TopicStart start, Function<String, CompletionStage<TopicQueues>> lookUp) {
+        TopicReader(String topic, TopicStart start) {
             this.topic = topic;
             this.start = start;
-            this.lookUp = lookUp;
         }
 
         /** Looks up the topic's queues: starts readers for new ones, and closes the readers of removed ones. */
         void refresh() {
-            lookUp.apply(topic)
+            cluster.routes()
+                    .queues(topic)
                     .whenCompleteAsync(
                             (found, fault) -> {
                                 if (fault != null) {
                                     LOG.debug("topic={} cannot be read: {}", topic, fault.toString());
                                 } else if (!over) {
-                                    update(found.readable());
+                                    found.ifPresent(route -> update(route.readable()));
                                 }
                             },
                             context.owner());

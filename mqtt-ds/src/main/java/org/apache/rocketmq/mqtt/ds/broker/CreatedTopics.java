@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public record CreatedTopics(Bookmarks bookmarks) {
 
     private static final Logger LOG = LoggerFactory.getLogger(CreatedTopics.class);
-    private static final String PREFIX = "topic/";
+    public static final String PREFIX = "topic/";
 
     /** Stores a topic in the background. If that fails, brokers that join the cluster do not get the topic. */
     public void add(String topic) {

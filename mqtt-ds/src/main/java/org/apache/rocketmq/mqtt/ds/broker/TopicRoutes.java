@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +43,8 @@ public final class TopicRoutes {
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet(); // unusable topics, logged already
 
+    private volatile @Nullable Set<String> listed;
+
     TopicRoutes(NameServerCalls nameServer, BrokerTable brokers, ClusterChoice choice, BrokerAdmin admin) {
         this.nameServer = nameServer;
         this.brokers = brokers;
@@ -63,8 +66,23 @@ public final class TopicRoutes {
                                     "topics in namespaces, such as " + topic + ", cannot be reached by MQTT clients"));
                     Set<String> others = new HashSet<>(topics);
                     others.removeAll(choice.ownTopics());
+                    if (!others.isEmpty()) { // a name server that has just started knows none
+                        listed = Set.copyOf(others);
+                    }
                     return others;
                 });
+    }
+
+    /** The last result of {@link #topics}; empty if there is none. */
+    public Set<String> listed() {
+        Set<String> last = listed;
+        return last == null ? Set.of() : last;
+    }
+
+    /** False if the last result of {@link #topics} lacks the topic. Some name servers do not list their topics. */
+    public boolean mayExist(String topic) {
+        Set<String> last = listed;
+        return last == null || last.contains(topic);
     }
 
     /** The queues of a topic; empty if the gateway's cluster does not have the topic. */

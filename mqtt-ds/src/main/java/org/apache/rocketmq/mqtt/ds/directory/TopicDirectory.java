@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.directory;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -24,17 +27,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the RocketMQ queues that store the messages of a parent topic. A missing topic is created; if that is not
- * allowed, its messages go to the default topic. Thread-safe.
+ * allowed, its messages go to the default topic. Each device may have a first level of its own, so only a limited number
+ * of missing topics are looked up and remembered. For the others, the name server's list decides. Thread-safe.
  */
 public final class TopicDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicDirectory.class);
 
-    /** Topics that all gateways may create. Devices choose the names, and each topic costs resources on brokers. */
-    static final int MAX_CREATED = 1_000;
-
     /** Limit of the missing topics that are remembered. Beyond it they are forgotten and looked up again. */
     private static final int MAX_MISSING = 100_000;
+
+    /** Limits of the look-ups that find a topic before it is listed: each second, and for remembered topics in all. */
+    static final int EARLY_LOOKUPS_PER_SECOND = 20;
+
+    private static final int MAX_EARLY_LOOKUPS = 10_000;
 
     /** A topic that only some brokers have is looked up so often again, with pauses, before it is used. */
     private static final int LOOKUPS_OF_NEW_TOPIC = 5;
@@ -42,18 +48,20 @@ public final class TopicDirectory {
     private static final long LOOKUP_PAUSE_MILLIS = 200;
 
     private final Cluster cluster;
-    private final boolean autoCreate;
-    private final int queuesOfNewTopic;
+    private final TopicRules rules;
     private final String defaultTopic;
     private final Set<String> ownTopics;
+    private final CreationQueue creations;
     private final Meters.Counter refused;
     private final AtomicBoolean warned = new AtomicBoolean();
-    private volatile boolean limitReached; // until the next refresh
-    private final Map<String, CompletableFuture<TopicQueues>> topics = new ConcurrentHashMap<>();
+    private final AtomicLong nextEarlyLookupNanos = new AtomicLong(System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
+    private final Map<String, TopicQueues> topics = new ConcurrentHashMap<>();
+    private final Map<String, CompletableFuture<TopicQueues>> resolving = new ConcurrentHashMap<>();
     private final Set<String> missing = ConcurrentHashMap.newKeySet(); // stored in the default topic instead
+    private final Set<String> postponed = ConcurrentHashMap.newKeySet(); // the same, until the next refresh
     private final Set<String> rechecked = ConcurrentHashMap.newKeySet(); // with a look-up in progress
 
-    /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limit */
+    /** With the default limits. */
     public TopicDirectory(
             Cluster cluster,
             boolean autoCreate,
@@ -61,18 +69,47 @@ public final class TopicDirectory {
             String defaultTopic,
             Set<String> ownTopics,
             Meters meters) {
+        this(
+                cluster,
+                new TopicRules(
+                        autoCreate, queuesOfNewTopic, TopicRules.DEFAULT_MAX_NUMBERED, Set.of(), Duration.ofSeconds(5)),
+                defaultTopic,
+                ownTopics,
+                meters);
+    }
+
+    /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limits */
+    public TopicDirectory(
+            Cluster cluster, TopicRules rules, String defaultTopic, Set<String> ownTopics, Meters meters) {
         this.cluster = cluster;
-        this.autoCreate = autoCreate;
-        this.queuesOfNewTopic = queuesOfNewTopic;
+        this.rules = rules;
         this.defaultTopic = defaultTopic;
         this.ownTopics = ownTopics;
+        this.creations = new CreationQueue(
+                cluster.createdTopics().bookmarks(),
+                rules,
+                topic -> topics.containsKey(topic) || cluster.routes().mayExist(topic),
+                this::findOrCreate,
+                System::nanoTime);
         this.refused = meters.counter("mqtt_topics_refused");
         meters.gauge("mqtt_topics_missing", missing::size);
     }
 
-    /** Whether the topic does not exist, so that the default topic stores its messages. */
+    /** Whether the topic does not exist, so that the default topic stores its messages. Final after {@link #resolve}. */
     public boolean isMissing(String topic) {
-        return missing.contains(topic);
+        return !topics.containsKey(topic) && (isRemembered(topic) || isUnlistedLevel(topic));
+    }
+
+    private boolean isRemembered(String topic) {
+        return missing.contains(topic) || postponed.contains(topic);
+    }
+
+    private boolean isUnlistedLevel(String topic) {
+        return isLimited(topic) && !cluster.routes().mayExist(topic);
+    }
+
+    private boolean isLimited(String topic) {
+        return !ownTopics.contains(topic) && !rules.unlimited().contains(topic);
     }
 
     /** See {@code TopicRoutes.hasLightQueues}. */
@@ -104,38 +141,59 @@ public final class TopicDirectory {
         return cluster.masters().stream().filter(broker -> !isReadOnly(broker)).toList();
     }
 
-    private String storedIn(String topic) {
-        return missing.contains(topic) ? defaultTopic : topic;
+    /** The topic itself, or the default topic while it {@linkplain #isMissing is missing}. */
+    public String storedIn(String topic) {
+        return isMissing(topic) ? defaultTopic : topic;
     }
 
     /** The queues for a parent topic if they are already known; null otherwise. */
     public @Nullable TopicQueues known(String topic) {
-        CompletableFuture<TopicQueues> entry = topics.get(storedIn(topic));
-        return entry == null || !entry.isDone() || entry.isCompletedExceptionally() ? null : entry.join();
+        TopicQueues own = topics.get(topic);
+        return own == null && usesDefault(topic) ? topics.get(defaultTopic) : own;
+    }
+
+    private boolean usesDefault(String topic) {
+        return isRemembered(topic)
+                || (isUnlistedLevel(topic) && !mayLookUpEarly() && (!rules.autoCreate() || creations.refuses(topic)));
+    }
+
+    private boolean mayLookUpEarly() {
+        return missing.size() < MAX_EARLY_LOOKUPS && System.nanoTime() - nextEarlyLookupNanos.get() >= 0;
+    }
+
+    private void countEarlyLookup() {
+        long second = TimeUnit.SECONDS.toNanos(1);
+        long earliest = System.nanoTime() - second;
+        nextEarlyLookupNanos.updateAndGet(
+                next -> (next - earliest < 0 ? earliest : next) + second / EARLY_LOOKUPS_PER_SECOND);
     }
 
     /**
      * The queues for a parent topic, which is created if it is missing and that is allowed. For the gateway's own
      * topics, fails with REFUSED if it is not allowed; the next call tries again.
      */
-    public CompletionStage<TopicQueues> resolve(String parent) {
-        String topic = storedIn(parent);
-        CompletableFuture<TopicQueues> fresh = new CompletableFuture<>();
-        CompletableFuture<TopicQueues> entry = topics.putIfAbsent(topic, fresh);
-        if (entry != null) {
-            return entry;
+    public CompletionStage<TopicQueues> resolve(String topic) {
+        TopicQueues own = topics.get(topic);
+        if (own != null) {
+            return CompletableFuture.completedStage(own);
         }
-        findOrCreate(topic)
+        if (usesDefault(topic)) {
+            return resolve(defaultTopic);
+        }
+        CompletableFuture<TopicQueues> fresh = new CompletableFuture<>();
+        CompletableFuture<TopicQueues> running = resolving.putIfAbsent(topic, fresh);
+        if (running != null) {
+            return running;
+        }
+        (isLimited(topic) ? findOrRequest(topic) : findOrCreate(topic))
                 .exceptionallyCompose(fault -> {
-                    boolean useDefault =
-                            GatewayException.of(fault).category() == Category.REFUSED && !ownTopics.contains(topic);
-                    if (useDefault) {
-                        useDefault(topic, fault);
-                    }
-                    topics.remove(topic, fresh);
-                    return useDefault ? resolve(topic) : CompletableFuture.failedStage(fault);
+                    GatewayException why = GatewayException.of(fault);
+                    return why.category() == Category.REFUSED && !ownTopics.contains(topic)
+                            ? useDefault(topic, missing, String.valueOf(why.getMessage()))
+                            : CompletableFuture.failedStage(fault);
                 })
                 .whenComplete((queues, fault) -> {
+                    resolving.remove(topic);
                     if (fault == null) {
                         fresh.complete(queues);
                     } else {
@@ -145,51 +203,91 @@ public final class TopicDirectory {
         return fresh;
     }
 
-    private void useDefault(String topic, Throwable why) {
-        if (missing.size() >= MAX_MISSING) {
-            missing.clear();
+    private CompletionStage<TopicQueues> findOrRequest(String topic) {
+        CompletionStage<Optional<TopicQueues>> lookUp = CompletableFuture.completedStage(Optional.empty());
+        if (!isUnlistedLevel(topic)) {
+            lookUp = find(topic);
+        } else if (mayLookUpEarly()) {
+            countEarlyLookup();
+            lookUp = findEarly(topic);
         }
-        missing.add(topic);
+        return lookUp.thenCompose(found ->
+                found.isPresent() ? CompletableFuture.completedStage(use(topic, found.get())) : request(topic));
+    }
+
+    /** Asks the brokers first: a fleet in the default topic does not depend on the name server. */
+    private CompletionStage<Optional<TopicQueues>> findEarly(String topic) {
+        return existsOnBroker(topic)
+                .exceptionally(fault -> {
+                    LOG.debug("topic={} is left to the name server: {}", topic, fault.toString());
+                    return true;
+                })
+                .thenCompose(exists -> exists ? find(topic) : CompletableFuture.completedStage(Optional.empty()));
+    }
+
+    private CompletionStage<TopicQueues> request(String topic) {
+        requireAutoCreate(topic);
+        return creations.request(topic).thenCompose(outcome -> switch (outcome) {
+            case CREATED ->
+                CompletableFuture.completedStage(Optional.ofNullable(topics.get(topic))
+                        .orElseThrow(() -> new GatewayException(Category.RETRY, "topic " + topic + " is gone")));
+            case POSTPONED -> useDefault(topic, postponed, "topic " + topic + ": too many topics are being created");
+            case OVER_LIMIT -> {
+                refused.increment();
+                yield useDefault(
+                        topic,
+                        missing,
+                        "topic " + topic + ": missing, and too many first levels look like it (expected: at most"
+                                + " maxNumberedTopics=" + rules.maxNumbered()
+                                + " in a series, or made by an administrator)");
+            }
+        });
+    }
+
+    private TopicQueues use(String topic, TopicQueues queues) {
+        topics.put(topic, queues);
+        return queues;
+    }
+
+    private CompletionStage<TopicQueues> useDefault(String topic, Set<String> remembered, String why) {
+        if (remembered.size() >= MAX_MISSING) {
+            remembered.clear();
+        }
+        remembered.add(topic);
         if (warned.compareAndSet(false, true)) {
-            LOG.warn(
-                    "{}; topic={} stores its messages and those of other missing topics",
-                    GatewayException.of(why).getMessage(),
-                    defaultTopic);
+            LOG.warn("{}; topic={} stores its messages and those of other missing topics", why, defaultTopic);
         } else {
             LOG.debug("topic={} is missing, topic={} stores its messages", topic, defaultTopic);
         }
+        return resolve(defaultTopic);
     }
 
     /** Looks a topic up again after a failed send, and creates it if missing. Until then the known queues remain. */
     public void recheck(String parent) {
         String topic = storedIn(parent);
-        CompletableFuture<TopicQueues> entry = topics.get(topic);
-        if (entry == null || !entry.isDone() || !rechecked.add(topic)) {
+        if (!topics.containsKey(topic) || !rechecked.add(topic)) {
             return;
         }
         findOrCreate(topic).whenComplete((queues, fault) -> {
             rechecked.remove(topic);
-            if (fault == null) {
-                replace(topic, entry, queues);
-            } else if (GatewayException.of(fault).category() == Category.REFUSED) {
-                topics.remove(topic, entry); // missing and not allowed to be created
-            } else {
+            if (fault != null && GatewayException.of(fault).category() == Category.REFUSED) {
+                topics.remove(topic); // missing and not allowed to be created
+            } else if (fault != null) {
                 LOG.debug("topic={} cannot be looked up: {}", topic, fault.toString());
             }
         });
     }
 
-    private void replace(String topic, CompletableFuture<TopicQueues> entry, TopicQueues queues) {
-        boolean unused = topics.replace(topic, entry, CompletableFuture.completedFuture(queues));
-    }
-
     /** Updates the queues of all topics in use, and creates topics of gateways on brokers that joined the cluster. */
     public void refresh() {
-        limitReached = false;
+        postponed.clear();
         if (!missing.isEmpty()) {
             cluster.routes()
                     .topics()
-                    .thenAccept(existing -> existing.forEach(missing::remove))
+                    .thenAccept(existing -> {
+                        existing.forEach(missing::remove);
+                        creations.refresh();
+                    })
                     .exceptionally(fault -> {
                         LOG.debug("the name server does not list the topics: {}", fault.toString());
                         return null;
@@ -199,22 +297,18 @@ public final class TopicDirectory {
     }
 
     private void refresh(Set<String> created) {
-        topics.forEach((topic, entry) -> {
-            if (entry.isDone()) {
-                cluster.routes()
-                        .queues(topic)
-                        .thenAccept(found -> found.ifPresent(queues -> {
-                            replace(topic, entry, queues);
-                            if (created.contains(topic)) {
-                                createOnNewBrokers(topic, queues);
-                            }
-                        }))
-                        .exceptionally(fault -> {
-                            LOG.debug("topic={} cannot be refreshed: {}", topic, fault.toString());
-                            return null;
-                        });
-            }
-        });
+        topics.forEach((topic, known) -> cluster.routes()
+                .queues(topic)
+                .thenAccept(found -> found.ifPresent(queues -> {
+                    topics.replace(topic, known, queues);
+                    if (created.contains(topic)) {
+                        createOnNewBrokers(topic, queues);
+                    }
+                }))
+                .exceptionally(fault -> {
+                    LOG.debug("topic={} cannot be refreshed: {}", topic, fault.toString());
+                    return null;
+                }));
     }
 
     /** Changes a topic only if its queues are still as gateways create them. The next refresh finds the new queues. */
@@ -240,24 +334,32 @@ public final class TopicDirectory {
     private CompletionStage<Void> create(String topic, Broker broker) {
         return cluster.calls()
                 .admin()
-                .createTopic(broker, topic, queuesOfNewTopic)
+                .createTopic(broker, topic, rules.queues())
                 .thenAccept(done -> {
                     cluster.routes().created(topic);
-                    LOG.info("topic={} created with {} queues on {}", topic, queuesOfNewTopic, broker);
+                    LOG.info("topic={} created with {} queues on {}", topic, rules.queues(), broker);
                 });
     }
 
     private CompletionStage<TopicQueues> findOrCreate(String topic) {
+        return find(topic)
+                .thenCompose(found -> found.isPresent()
+                        ? CompletableFuture.completedStage(found.get())
+                        : ownTopics.contains(topic) ? create(topic) : createUnlessInOtherCluster(topic))
+                .thenApply(queues -> use(topic, queues));
+    }
+
+    private CompletionStage<Optional<TopicQueues>> find(String topic) {
         return cluster.routes().queues(topic).thenCompose(found -> {
             if (found.isPresent()) {
-                return awaitAllBrokers(topic, found.get(), LOOKUPS_OF_NEW_TOPIC);
+                return awaitAllBrokers(topic, found.get(), LOOKUPS_OF_NEW_TOPIC).thenApply(Optional::of);
             }
-            return existsOnBroker(topic).thenCompose(exists -> {
+            return existsOnBroker(topic).thenApply(exists -> {
                 if (exists) {
                     throw new GatewayException(
                             Category.RETRY, "topic " + topic + ": not yet registered with the name server");
                 }
-                return ownTopics.contains(topic) ? create(topic) : createUnlessInOtherCluster(topic);
+                return Optional.empty();
             });
         });
     }
@@ -282,10 +384,10 @@ public final class TopicDirectory {
         Map<Broker, Integer> writable = queues.counts();
         readable.keySet().stream()
                 .filter(this::isReadOnly)
-                .forEach(broker -> writable.putIfAbsent(broker, queuesOfNewTopic));
-        return autoCreate
+                .forEach(broker -> writable.putIfAbsent(broker, rules.queues()));
+        return rules.autoCreate()
                 && readable.equals(writable)
-                && writable.values().stream().allMatch(count -> count == queuesOfNewTopic);
+                && writable.values().stream().allMatch(count -> count == rules.queues());
     }
 
     /** Producers of another cluster on the same name server would otherwise send to brokers of this cluster, too. */
@@ -302,7 +404,7 @@ public final class TopicDirectory {
     }
 
     /** A restarted name server lacks topics for a while, and creating an existing topic would change its queues. */
-    private CompletionStage<Boolean> existsOnBroker(String topic) {
+    public CompletionStage<Boolean> existsOnBroker(String topic) {
         CompletionStage<Boolean> onAny = CompletableFuture.completedStage(false);
         for (Broker broker : cluster.answering()) {
             CompletionStage<Boolean> exists = cluster.calls()
@@ -317,53 +419,17 @@ public final class TopicDirectory {
         return onAny;
     }
 
-    private CompletionStage<TopicQueues> create(String topic) {
-        if (!autoCreate) {
+    private void requireAutoCreate(String topic) {
+        if (!rules.autoCreate()) {
             throw new GatewayException(
                     Category.REFUSED,
                     "topic " + topic
                             + ": missing in RocketMQ (expected: made by an administrator, since autoCreateTopics is false)");
         }
-        if (writableBrokers().isEmpty()) {
-            throw noBroker(topic);
-        }
-        if (ownTopics.contains(topic)) {
-            return createOnAllBrokers(topic);
-        }
-        return isBelowLimit().thenCompose(isBelowLimit -> {
-            if (!isBelowLimit) {
-                refused.increment();
-                throw new GatewayException(
-                        Category.REFUSED,
-                        "topic " + topic + ": missing, and gateways have made " + MAX_CREATED
-                                + " topics (expected: fewer, or made by an administrator)");
-            }
-            return createOnAllBrokers(topic);
-        });
     }
 
-    /** Whether gateways may create another topic. Deleted topics do not count. */
-    private CompletionStage<Boolean> isBelowLimit() {
-        if (limitReached) {
-            return CompletableFuture.completedStage(false);
-        }
-        return cluster.createdTopics()
-                .load()
-                .thenCompose(created -> created.size() < MAX_CREATED
-                        ? CompletableFuture.completedStage(true)
-                        : cluster.routes()
-                                .topics()
-                                .thenApply(existing -> created.stream()
-                                                .filter(existing::contains)
-                                                .count()
-                                        < MAX_CREATED))
-                .thenApply(isBelowLimit -> {
-                    limitReached = !isBelowLimit;
-                    return isBelowLimit;
-                });
-    }
-
-    private CompletionStage<TopicQueues> createOnAllBrokers(String topic) {
+    private CompletionStage<TopicQueues> create(String topic) {
+        requireAutoCreate(topic);
         List<Broker> succeeded = new CopyOnWriteArrayList<>();
         List<Throwable> faults = new CopyOnWriteArrayList<>();
         List<CompletionStage<Boolean>> requests = writableBrokers().stream()
@@ -376,7 +442,7 @@ public final class TopicDirectory {
             }
             cluster.createdTopics().add(topic);
             faults.forEach(fault -> LOG.warn("topic={} not created on all brokers: {}", topic, fault.toString()));
-            return TopicQueues.of(topic, succeeded, queuesOfNewTopic);
+            return TopicQueues.of(topic, succeeded, rules.queues());
         });
     }
 

@@ -56,6 +56,9 @@ public record MessageFinder(Cluster cluster, ParentTopics parents, String dispat
         String topic = id.substring(0, dot);
         String key = id.substring(dot + 1);
         CompletionStage<Optional<Found>> found = find(topic, key, this::read);
+        if (parents.isOpen(topic) && !topic.equals(parents.defaultTopic())) { // a first level may have no topic
+            found = either(found, find(parents.defaultTopic(), key, this::read));
+        }
         Matcher exact = WITH_OFFSET.matcher(key);
         if (exact.matches()) {
             long offset = Long.parseLong(exact.group(2));

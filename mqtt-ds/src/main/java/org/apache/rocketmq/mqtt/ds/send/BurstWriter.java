@@ -215,11 +215,12 @@ final class BurstWriter {
         });
     }
 
-    private static Reference.Target targetOf(Unlisted message) {
+    private Reference.Target targetOf(Unlisted message) {
         Stored stored = message.stored();
         QueueAddress queue = stored.queue();
+        String parent = message.publication().original().sender().parent();
         return new Reference.Target(
-                queue == null ? message.publication().original().sender().parent() : queue.topic(),
+                queue == null ? senders.context().topics().storedIn(parent) : queue.topic(),
                 queue == null ? 0 : queue.queueId(),
                 stored.queueOffset(),
                 Broker.uncounted(stored.position()),

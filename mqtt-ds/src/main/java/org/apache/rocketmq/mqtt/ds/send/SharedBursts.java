@@ -131,6 +131,7 @@ final class SharedBursts {
         Broker broker = new SendAttempts(send.sender(), senders.context()).brokerForBatch(send.outgoing());
         return broker == null || broker.hasReachedQuota()
                 ? null
-                : new Destination(send.sender().parent(), broker);
+                : new Destination(
+                        senders.context().topics().storedIn(send.sender().parent()), broker);
     }
 }

@@ -49,7 +49,9 @@ final class WillBursts {
                 || !senders.arrivals().allReadReferences()) {
             return false;
         }
-        String topic = publication.original().sender().parent();
+        String topic = senders.context()
+                .topics()
+                .storedIn(publication.original().sender().parent());
         synchronized (this) {
             topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
         }

@@ -3,9 +3,9 @@ package org.apache.rocketmq.mqtt.ds.backend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -19,7 +19,6 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
-import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.junit.jupiter.api.Test;
 
 /** Forgetting of topics without subscriptions. The cluster is not connected. */
@@ -35,6 +34,19 @@ final class ShardReaderTest {
     private final Cluster cluster =
             new Cluster(List.of("127.0.0.1:1"), TestSettings.OPEN, bookmarks, scheduler, meters);
     private final SubscribedTopics subscribed = new SubscribedTopics(cluster, starts, Runnable::run);
+    private final SubscribedLevels levels = new SubscribedLevels(
+            topic -> false,
+            topic -> CompletableFuture.completedStage(false),
+            new SubscribedLevelsTest.Changes(new ArrayList<>()),
+            () -> 0);
+
+    @Test
+    void keepsTheCheckpointsOfASubscribedTopicThatIsNotListed() {
+        levels.add("t");
+        begun().forgetUnsubscribed();
+        assertThat(saved()).containsEntry(CHECKPOINT, 7L);
+        assertThat(levels.demandOf("t")).isNotNull();
+    }
 
     @Test
     void deletesTheEntriesOfATopicWithoutSubscriptions() {
@@ -85,8 +97,7 @@ final class ShardReaderTest {
                 new LogThrottle(System::nanoTime));
         BackendContext context = new BackendContext(
                 cluster,
-                new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
-                new TopicDiscovery(cluster.routes()::topics, Runnable::run),
+                levels,
                 bookmarks,
                 scheduler,
                 Runnable::run,

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -171,7 +173,7 @@ final class TopicDirectoryTest {
     void usesTheDefaultTopicWhenTheLimitOfCreatedTopicsIsReached() throws Exception {
         TopicList existing = new TopicList();
         existing.setTopicList(ConcurrentHashMap.newKeySet());
-        IntStream.range(0, TopicDirectory.MAX_CREATED).forEach(number -> {
+        IntStream.range(0, TopicClaims.MAX_CREATED).forEach(number -> {
             existing.getTopicList().add("t" + number);
             cluster.createdTopics().add("t" + number);
         });
@@ -189,18 +191,54 @@ final class TopicDirectoryTest {
                     request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"));
             each.answers(RequestCode.UPDATE_AND_CREATE_TOPIC, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
         }
-        assertThat(done(topics.resolve(TOPIC)).writable())
+        assertThat(done(topics.resolve("parent1")).writable())
                 .extracting(QueueAddress::topic)
                 .containsOnly("default");
-        assertThat(topics.isMissing(TOPIC)).isTrue();
-        assertThat(topics.known(TOPIC)).isEqualTo(topics.known("default"));
+        assertThat(topics.isMissing("parent1")).isTrue();
+        assertThat(topics.known("parent1")).isEqualTo(topics.known("default"));
+
+        assertThat(done(topics.resolve("demo")).writable())
+                .as("names without digits have their own limit")
+                .extracting(QueueAddress::topic)
+                .containsOnly("demo");
 
         existing.getTopicList().remove("t7"); // deleted by an administrator
-        topics.refresh();
-        await().atMost(20, SECONDS)
-                .untilAsserted(() -> assertThat(done(topics.resolve("another")).writable())
-                        .extracting(QueueAddress::topic)
-                        .containsOnly("another"));
+        AtomicLong attempts = new AtomicLong();
+        await().atMost(20, SECONDS).untilAsserted(() -> {
+            topics.refresh();
+            String another = "another" + attempts.incrementAndGet();
+            assertThat(done(topics.resolve(another)).writable())
+                    .extracting(QueueAddress::topic)
+                    .containsOnly(another);
+        });
+    }
+
+    @Test
+    void asksTheNameServerForNoLevelOfAFleet() throws Exception {
+        TopicList existing = new TopicList();
+        existing.setTopicList(Set.of("default", "SN-made-1"));
+        names.answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> {
+            RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
+            response.setBody(existing.encode());
+            return response;
+        });
+        names.routes(Map.of("broker-a", a.address(), "broker-b", b.address()));
+        createsTopics(a);
+        createsTopics(b);
+        TopicRules rules = new TopicRules(true, 1, 0, Set.of(), Duration.ofSeconds(5));
+        TopicDirectory directory = new TopicDirectory(cluster, rules, "default", Set.of("default"), meters);
+        done(cluster.routes().topics());
+        TopicQueues shared = done(directory.resolve("default"));
+        int before = routesAsked();
+
+        for (int number = 0; number < 2_000; number++) {
+            assertThat(done(directory.resolve("SN" + number))).isEqualTo(shared);
+        }
+
+        assertThat(routesAsked()).isEqualTo(before);
+        assertThat(done(directory.resolve("SN-made-1")).writable())
+                .extracting(QueueAddress::topic)
+                .containsOnly("SN-made-1");
     }
 
     @Test

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.directory;
+
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Which RocketMQ topics a gateway creates.
+ *
+ * @param queues of a new topic, on each broker
+ * @param maxNumbered limit of the topics in one series of names, such as SN0001, SN0002
+ * @param unlimited topics that an operator has named, so that no limit applies
+ * @param patience how long a message may wait for the creation of other topics
+ */
+public record TopicRules(boolean autoCreate, int queues, int maxNumbered, Set<String> unlimited, Duration patience) {
+
+    public static final int DEFAULT_MAX_NUMBERED = 100;
+}
