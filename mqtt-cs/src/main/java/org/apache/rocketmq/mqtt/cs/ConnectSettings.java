@@ -169,7 +169,7 @@ public record ConnectSettings(
         public int maxUnansweredBytes = 4 << 20;
         public long maxUnansweredBytesOfNode = Runtime.getRuntime().maxMemory() / 8;
         public int maxInflight = 32;
-        public int maxSubscriptionsPerClient = 1_000;
+        public int maxSubscriptionsPerClient = 100_000;
         public ClientLimits clientLimits = ClientLimits.DEFAULTS;
         public int writeBufferHigh = 262_144;
         public int writeBufferLow = 16_384;

@@ -23,7 +23,7 @@ final class LimitKeys {
             .describe(
                     "Which MQTT 5.0 clients may use topic aliases; `mutual`: those that accept aliases themselves; `auto`: also those with Clean Start.");
     static final Key<Integer> MAX_SUBSCRIPTIONS = CLIENT.key(
-                    "maxSubscriptionsPerClient", "1000", Syntax.number(1, 1_000_000))
+                    "maxSubscriptionsPerClient", "100000", Syntax.number(1, 1_000_000))
             .describe("Most topic filters of a client.");
     static final Key<Integer> MAX_PUBLISHES_PER_SECOND = CLIENT.key(
                     "maxPublishesPerSecond", "0", Syntax.number(0, Integer.MAX_VALUE))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,14 +32,16 @@ public record SessionState(
 
     public static final SessionState EMPTY = new SessionState(Map.of(), Map.of(), List.of(), Map.of());
 
+    private static final int MOST_IN_COMPACT_MAP = 32;
+
     public SessionState {
-        subscriptions = Map.copyOf(subscriptions);
-        positions = Map.copyOf(positions);
+        subscriptions = copyOf(subscriptions);
+        positions = copyOf(positions);
         inflight = List.copyOf(inflight);
         received = Map.copyOf(received);
-        options = Map.copyOf(options);
-        sentAhead = Map.copyOf(sentAhead);
-        offsets = Map.copyOf(offsets);
+        options = copyOf(options);
+        sentAhead = copyOf(sentAhead);
+        offsets = copyOf(offsets);
     }
 
     /** A session that has sent nothing beyond its positions. */
@@ -102,6 +105,9 @@ public record SessionState(
     }
 
     public SessionState after(List<SessionChange> changes) {
+        if (changes.isEmpty()) {
+            return this;
+        }
         Map<TopicFilter, Qos> newSubscriptions = new HashMap<>(subscriptions);
         Map<QueueName, StartPoint> newPositions = new HashMap<>(positions);
         Map<Integer, Delivery> newInflight = new LinkedHashMap<>();
@@ -206,5 +212,10 @@ public record SessionState(
     private static void send(Delivery delivery, Map<Integer, Delivery> inflight) {
         inflight.remove(delivery.packetId()); // a packet id that is used again moves to the end
         inflight.put(delivery.packetId(), delivery);
+    }
+
+    /** {@link Map#copyOf} takes quadratic time for numbered topics, whose hash codes are close to each other. */
+    private static <K, V> Map<K, V> copyOf(Map<K, V> map) {
+        return map.size() <= MOST_IN_COMPACT_MAP ? Map.copyOf(map) : Collections.unmodifiableMap(new HashMap<>(map));
     }
 }

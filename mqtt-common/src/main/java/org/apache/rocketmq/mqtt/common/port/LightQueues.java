@@ -114,6 +114,11 @@ public interface LightQueues {
             return false;
         }
 
+        /** Completes when the brokers have answered the first requests of {@link LightQueues#resume}, or fails with them. */
+        default CompletionStage<Void> searched() {
+            return CompletableFuture.completedStage(null);
+        }
+
         /** Asks a broker for the offset behind the last entry of the queue; -1 if the store cannot tell it. */
         default CompletionStage<Long> endOffset(String broker) {
             return CompletableFuture.completedStage(-1L);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * What the delivery to a connection knows beyond the stored state of a session. It travels with a connection that moves,
  * also between releases: a new component needs a new version of the ticket.
  *
- * @param lists by the name of their queue; only of subscriptions that have read retained messages
+ * @param lists by the name of their queue, or its digest; only of subscriptions that have read retained messages
  * @param receipts see {@link ReceiptReporter}
  */
 public record DeliveryMemory(

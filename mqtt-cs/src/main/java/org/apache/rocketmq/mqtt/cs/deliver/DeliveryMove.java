@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
+import org.apache.rocketmq.mqtt.cs.Slices;
 
 /**
  * Ends the delivery to a connection at one gateway, and continues it at the next. Messages stay in flight, so a move does
@@ -65,6 +71,9 @@ public record DeliveryMove(SessionDelivery delivery) {
                     }
                 });
             }
+            if (each.filter != null && delivery.context.writer.isStored()) { // the store has where it began
+                next.entrySet().removeAll(each.from.marks().entrySet());
+            }
             next.forEach((broker, place) -> changes.add(new SessionChange.Moved(each.queue, broker, place)));
             position.early()
                     .forEach((broker, places) -> changes.add(new SessionChange.SentAhead(each.queue, broker, places)));
@@ -82,13 +91,16 @@ public record DeliveryMove(SessionDelivery delivery) {
     public DeliveryMemory memory() {
         DeliveryMemory.AbsenceEnd absence = DeliveryMemory.AbsenceEnd.NONE;
         Map<String, DeliveryMemory.RetainedLists> lists = new HashMap<>();
+        boolean hasShortNames = delivery.subscriptions.size() > Slices.SIZE
+                && delivery.context.loop.sessions instanceof LargeSessions store
+                && store.storesParts();
         for (QueueSubscription each : delivery.subscriptions) {
             absence = each.absence == null ? absence : each.absence.memory(); // they share one
             DeliveryMemory.RetainedLists own = Objects.requireNonNullElseGet(
                             each.deduplicator, RetainedDeduplicator::new)
                     .memory(each.prefetchedUpTo, delivery.retained().unfinished(each));
             if (!own.equals(DeliveryMemory.RetainedLists.NONE)) {
-                lists.put(each.queue.value(), own);
+                lists.put(hasShortNames ? shortName(each) : each.queue.value(), own);
             }
         }
         return new DeliveryMemory(
@@ -98,6 +110,12 @@ public record DeliveryMove(SessionDelivery delivery) {
                 lists,
                 delivery.shared.departures(),
                 delivery.context.receipts.memory());
+    }
+
+    /** The names of 100,000 queues do not fit into a ticket, but 72 bits of their digests do. */
+    private static String shortName(QueueSubscription subscription) {
+        byte[] digest = Sha256.digest().digest(subscription.queue.value().getBytes(StandardCharsets.US_ASCII));
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(digest, 9));
     }
 
     /** The session is parked, and will be closed. */
@@ -115,8 +133,10 @@ public record DeliveryMove(SessionDelivery delivery) {
     public void arrive(List<Delivery> inflight, DeliveryMemory memory, RetainedStore store) {
         delivery.sources.pause();
         for (QueueSubscription each : delivery.subscriptions) {
-            DeliveryMemory.RetainedLists lists =
-                    memory.lists().getOrDefault(each.queue.value(), DeliveryMemory.RetainedLists.NONE);
+            DeliveryMemory.RetainedLists lists = memory.lists().get(each.queue.value());
+            if (lists == null) {
+                lists = memory.lists().getOrDefault(shortName(each), DeliveryMemory.RetainedLists.NONE);
+            }
             each.prefetchedUpTo = lists.prefetchedUpTo();
             if (!lists.unfinished().isEmpty() || !lists.awaited().isEmpty()) {
                 delivery.retained().restore(each, lists, store);

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -60,7 +61,7 @@ record ExpiryCheck(DeliveryContext context) {
     }
 
     /** What the session has to store at the end of its connection, after its positions. */
-    List<SessionChange> lastChanges(List<QueueSubscription> subscriptions) {
+    List<SessionChange> lastChanges(Collection<QueueSubscription> subscriptions) {
         List<SessionChange> changes = new ArrayList<>(0);
         if (storesOffsets()) {
             subscriptions.forEach(each -> each.reachedOffsets()
@@ -76,7 +77,7 @@ record ExpiryCheck(DeliveryContext context) {
 
     /** A subscription with QoS 0 gets no messages from the time when its client was away. */
     private boolean isNeededFor(QueueSubscription subscription) {
-        return storesOffsets() && subscription.granted != Qos.AT_MOST_ONCE;
+        return subscription.watch != null && storesOffsets() && subscription.granted != Qos.AT_MOST_ONCE;
     }
 
     private Iterable<String> brokers() {

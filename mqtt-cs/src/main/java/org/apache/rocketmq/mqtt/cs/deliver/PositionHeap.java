@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ final class PositionHeap<T> {
         final T queue;
         private long position = NONE;
         private int index = -1;
-        private boolean isOutdated;
+        private int outdatedIndex = -1;
         private boolean hasEnded;
 
         Entry(T queue) {
@@ -53,9 +54,14 @@ final class PositionHeap<T> {
         return false;
     }
 
+    /** For the queues that have a next message. */
+    void forEach(Consumer<T> action) {
+        heap.forEach(entry -> action.accept(entry.queue));
+    }
+
     void markOutdated(Entry<T> entry) {
-        if (!entry.isOutdated && !entry.hasEnded) {
-            entry.isOutdated = true;
+        if (entry.outdatedIndex < 0 && !entry.hasEnded) {
+            entry.outdatedIndex = outdated.size();
             outdated.add(entry);
         }
     }
@@ -67,7 +73,7 @@ final class PositionHeap<T> {
             return null;
         }
         Entry<T> entry = outdated.remove(outdated.size() - 1);
-        entry.isOutdated = false;
+        entry.outdatedIndex = -1;
         return entry;
     }
 
@@ -75,9 +81,13 @@ final class PositionHeap<T> {
     void remove(Entry<T> entry) {
         update(entry, NONE);
         entry.hasEnded = true;
-        if (entry.isOutdated) {
-            entry.isOutdated = false;
-            outdated.remove(entry);
+        if (entry.outdatedIndex >= 0) {
+            Entry<T> last = outdated.remove(outdated.size() - 1);
+            if (last != entry) {
+                last.outdatedIndex = entry.outdatedIndex;
+                outdated.set(last.outdatedIndex, last);
+            }
+            entry.outdatedIndex = -1;
         }
     }
 

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +34,7 @@ final class QueueMerge extends MessageSource {
     private final InflightWindow window;
     private final SourceScheduler sources;
     final String broker;
-    private final List<QueueDelivery> queues = new ArrayList<>(2);
+    private final Collection<QueueDelivery> queues = new CompactSet<>();
 
     /** All queues except the earliest. */
     private final PositionHeap<QueueDelivery> byPosition = new PositionHeap<>();
@@ -95,7 +96,7 @@ final class QueueMerge extends MessageSource {
         int delivered = 0;
         if (isQosChanged) {
             isQosChanged = false;
-            queues.forEach(this::changed);
+            update(false).forEach(this::changed);
         }
         isWindowFull = false;
         stopReason = StopReason.YIELDED;
@@ -146,6 +147,20 @@ final class QueueMerge extends MessageSource {
                 return null;
             }
         }
+    }
+
+    /** Whether all queues have passed the messages before a log position. */
+    boolean hasReached(long position) {
+        context.loop.applyChanges();
+        for (var first = update(false).first();
+                first != null && first.position() < position;
+                first = update(false).first()) {
+            if (first.queue.nextPosition() < position) {
+                return false;
+            }
+            changed(first.queue);
+        }
+        return earliest == null || earliest.nextPosition() >= position;
     }
 
     private void setEarliest(QueueDelivery queue) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Slices;
 
 /**
  * Makes one stream of the subscriptions of a session: each broker has a {@link QueueMerge} that keeps their order, and a
@@ -21,7 +21,7 @@ final class QueueMerges {
     private final Runnable onNothingNew;
 
     /** All subscriptions except that to the retry queue, whose messages have delays and no order. */
-    private final List<QueueSubscription> subscriptions = new ArrayList<>(2);
+    private final Collection<QueueSubscription> subscriptions = new CompactSet<>();
 
     private final Overlaps<QueueSubscription> overlaps = new Overlaps<>();
 
@@ -40,6 +40,9 @@ final class QueueMerges {
         subscriptions.add(subscription);
         for (QueueMerge merge : merges) {
             subscription.at(merge.broker);
+        }
+        if (subscriptions.size() > Slices.SIZE) { // otherwise the first message would do this for all of them at once
+            context.loop.queues.recentPoint().marks().keySet().forEach(subscription::at);
         }
     }
 
@@ -111,14 +114,16 @@ final class QueueMerges {
 
     /** Whether all subscriptions have passed the messages before a point. */
     boolean haveReached(StartPoint point) {
-        for (Map.Entry<String, Long> end : point.marks().entrySet()) {
-            for (QueueSubscription subscription : subscriptions) {
-                if (subscription.nextPosition(end.getKey()) < end.getValue()) {
-                    return false;
-                }
+        return point.marks().entrySet().stream().allMatch(end -> haveReached(end.getKey(), end.getValue()));
+    }
+
+    private boolean haveReached(String broker, long position) {
+        for (QueueMerge merge : merges) {
+            if (merge.broker.equals(broker)) {
+                return merge.hasReached(position);
             }
         }
-        return true;
+        return subscriptions.stream().allMatch(each -> each.nextPosition(broker) >= position);
     }
 
     void close() {

@@ -141,6 +141,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** Sets the QoS and the options for the following messages. The position in the queue stays. */
     public void grant(Subscription subscription) {
+        if (filter != null && granted == subscription.qos() && options.get(0).equals(subscription.options())) {
+            return;
+        }
         if (granted != subscription.qos()) {
             // Messages that were skipped at QoS 0 did not move the stored position, and would come with the new QoS.
             deliveries.forEach(QueueDelivery::onMoved);
@@ -237,7 +240,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     @Override
     void messagesArrived(SharedQueue shared) {
-        at(shared.broker()).messagesArrived(shared);
+        if (!closed) {
+            at(shared.broker()).messagesArrived(shared);
+        }
     }
 
     /** The other queues of the session may have waited for messages of this one. */
@@ -286,7 +291,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         QueueDelivery delivery = find(broker);
         if (delivery == null) {
             delivery = merges.open(this, broker);
-            deliveries = Stream.concat(deliveries.stream(), Stream.of(delivery)).toList();
+            deliveries = deliveries.isEmpty()
+                    ? List.of(delivery)
+                    : Stream.concat(deliveries.stream(), Stream.of(delivery)).toList();
         }
         return delivery;
     }
@@ -305,7 +312,8 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
 
     /** Like {@link #nextPosition}, before the first messages have arrived from the broker. */
     long expectedFrom(String broker) {
-        return watch != null && watch.expectsMessages(broker) ? from.at(broker) : unroutedFrom(broker);
+        boolean mayHaveMessages = watch == null ? !closed : watch.expectsMessages(broker);
+        return mayHaveMessages ? from.at(broker) : unroutedFrom(broker);
     }
 
     /** The log position from which on messages may not be announced; {@link Cursor#NONE} if all are. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,14 +19,14 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
  */
 final class ResentOptions implements InflightResender.Options {
 
-    private final List<QueueSubscription> subscriptions;
+    private final Collection<QueueSubscription> subscriptions;
     private final Supplier<List<ReplaySource>> replays;
 
     /** How many copies of retained messages were sent again, by topic, if several subscriptions match it. */
     private final Map<TopicName, Integer> copies = new HashMap<>(0);
 
     /** @param subscriptions shows later changes */
-    ResentOptions(List<QueueSubscription> subscriptions, Supplier<List<ReplaySource>> replays) {
+    ResentOptions(Collection<QueueSubscription> subscriptions, Supplier<List<ReplaySource>> replays) {
         this.subscriptions = subscriptions;
         this.replays = replays;
     }

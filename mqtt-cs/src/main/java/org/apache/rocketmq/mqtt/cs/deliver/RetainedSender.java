@@ -101,6 +101,11 @@ public final class RetainedSender extends MessageSource {
             readMore();
         }
 
+        /** How many first pages were read so far. */
+        public int answered() {
+            return answered;
+        }
+
         private void readMore() {
             if (starting) {
                 return; // the store answered at once, and the loop below goes on

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
@@ -19,6 +21,7 @@ import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +38,7 @@ public final class SessionDelivery {
     final InflightWindow window;
     final SourceScheduler sources;
     final QueueMerges merges;
-    final List<QueueSubscription> subscriptions = new ArrayList<>(2);
+    final Collection<QueueSubscription> subscriptions = new CompactSet<>();
     final SharedSubscriptions shared = new SharedSubscriptions();
     private @Nullable RetainedSender retained;
     private List<ReplaySource> replays = List.of();
@@ -113,9 +116,17 @@ public final class SessionDelivery {
 
     /** The resumed subscriptions skip the messages that earlier connections were sent beyond their positions. */
     public void skipSent(SessionState state) {
+        Set<QueueName> used = new HashSet<>(state.sentAhead().keySet());
+        for (Delivery delivery : state.inflight()) {
+            if (delivery.source() instanceof Delivery.Queued queued) {
+                used.add(queued.queue());
+            }
+        }
         for (QueueSubscription subscription : subscriptions) {
-            state.sentAhead(subscription.queue)
-                    .forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
+            if (used.contains(subscription.queue)) {
+                state.sentAhead(subscription.queue)
+                        .forEach((broker, sent) -> sent.forEach(subscription.at(broker)::sentAlready));
+            }
         }
     }
 
@@ -285,10 +296,8 @@ public final class SessionDelivery {
         assert context.loop.executor.inEventLoop();
         context.output.close();
         sources.close();
-        for (QueueSubscription subscription : subscriptions) {
-            context.loop.detach(subscription);
-            subscription.close();
-        }
+        subscriptions.forEach(QueueSubscription::close);
+        Slices.forEach(context.owner, List.copyOf(subscriptions).iterator(), context.loop::detach, () -> {});
         subscriptions.clear();
         merges.close();
         waits.forEach(KnownMessagesWait::cancel);

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.persist;
 
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +39,7 @@ final class BatchWriter implements SessionWriter {
     private final Set<Integer> notTaken = new HashSet<>(0);
 
     /** Queues that may have sent messages ahead since {@link #addSentAhead}. */
-    private final Set<QueueProgress> used = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    private final ProgressSet used = new ProgressSet();
 
     /** Whether a commit or a flush has found another write in progress. */
     private boolean isDue;
@@ -75,7 +74,7 @@ final class BatchWriter implements SessionWriter {
     @Override
     public void add(SessionChange change) {
         if (change instanceof SessionChange.Unsubscribed unsubscribed) {
-            used.removeIf(one -> one.queue().equals(unsubscribed.queue()));
+            used.remove(unsubscribed.queue());
         }
         next.add(change);
         timer.schedule(this);
@@ -90,6 +89,10 @@ final class BatchWriter implements SessionWriter {
     public void progressed(QueueProgress progress) {
         used.add(progress);
         next.addProgress(progress);
+        if (next.movedQueues() >= Slices.SIZE && !isDue) { // what is not written must fit into the answer to a takeover
+            isDue = true;
+            PortCall.execute(timer.loop, this::writeNow);
+        }
         timer.schedule(this);
     }
 
@@ -99,7 +102,7 @@ final class BatchWriter implements SessionWriter {
      */
     private void addSentAhead() {
         if (timer.store.storesSentAhead()) {
-            for (QueueProgress one : used) {
+            for (QueueProgress one : used.all()) {
                 List<Long> logPositions = one.sentAhead();
                 if (!logPositions.isEmpty()) {
                     next.add(new SessionChange.SentAhead(one.queue(), one.broker(), logPositions));

@@ -3,9 +3,7 @@ package org.apache.rocketmq.mqtt.cs.persist;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,7 @@ import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 final class ChangeBatch {
 
     private final List<SessionChange> subscriptions = new ArrayList<>(0);
-    private final Set<QueueProgress> progress = Collections.newSetFromMap(new IdentityHashMap<>(2));
+    private final ProgressSet progress = new ProgressSet();
     private final Map<Integer, SessionChange> sent = new LinkedHashMap<>(4);
     /** Packet ids in {@link #sent} that are certainly free in the store. */
     private final Set<Integer> unknownToStore = new HashSet<>(0);
@@ -75,7 +73,7 @@ final class ChangeBatch {
 
     private void addQueue(SessionChange change) {
         if (change instanceof Unsubscribed unsubscribed) {
-            progress.removeIf(one -> one.queue().equals(unsubscribed.queue()));
+            progress.remove(unsubscribed.queue());
         }
         int last = subscriptions.size() - 1;
         if (change instanceof Subscribed subscribed
@@ -108,7 +106,7 @@ final class ChangeBatch {
      */
     void append(ChangeBatch later) {
         later.subscriptions.forEach(this::addQueue);
-        progress.addAll(later.progress);
+        later.progress.all().forEach(progress::add);
         unknownToStore.clear();
         later.unknownToStore.stream()
                 .filter(packetId -> !sent.containsKey(packetId))
@@ -118,18 +116,22 @@ final class ChangeBatch {
         waiters.addAll(later.waiters);
     }
 
+    int movedQueues() {
+        return progress.queues();
+    }
+
     boolean hasWaiters() {
         return !waiters.isEmpty();
     }
 
     boolean isEmpty() {
-        return subscriptions.isEmpty() && progress.isEmpty() && sent.isEmpty() && received.isEmpty();
+        return subscriptions.isEmpty() && progress.queues() == 0 && sent.isEmpty() && received.isEmpty();
     }
 
     /** The changes to write now, with the present position in each queue. */
     List<SessionChange> changes() {
         List<SessionChange> changes = new ArrayList<>(subscriptions);
-        for (QueueProgress one : progress) {
+        for (QueueProgress one : progress.all()) {
             if (one.sentUpTo() >= 0) {
                 changes.add(new SessionChange.Moved(one.queue(), one.broker(), one.sentUpTo()));
             }

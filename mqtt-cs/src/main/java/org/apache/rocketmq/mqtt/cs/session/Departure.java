@@ -8,8 +8,10 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -17,6 +19,7 @@ import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMove;
@@ -122,7 +125,8 @@ final class Departure extends ChannelInboundHandlerAdapter {
         }
         if (!node.canMoveSessions()) {
             giveUp(Feature.NOT_YET);
-        } else if (!isRequired && (awaitsClient() || !node.ports().nodes().isLeaseSure())) {
+        } else if (!isRequired
+                && (awaitsClient() || isLarge() || !node.ports().nodes().isLeaseSure())) {
             stay();
         } else {
             step = Step.AWAITS_CLIENT;
@@ -131,6 +135,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
             delivery().pauseGroups();
             checkRegularly();
         }
+    }
+
+    /** Such a session pauses for a while after a move, which a better balance is not worth. */
+    private boolean isLarge() {
+        return session.subscriptions.all().size() > Slices.SIZE;
     }
 
     private boolean awaitsClient() {
@@ -253,12 +262,19 @@ final class Departure extends ChannelInboundHandlerAdapter {
                 ownership.terms(),
                 node.events().soFar(ownership.slot()),
                 new Ticket.Input(decoder.aliases(), session.publishes.unreleased(), handler.hasPublished()),
-                unstored.stream()
-                        .filter(each -> each.delivery != null)
-                        .map(each -> each.filter)
-                        .toList(),
+                routesOf(unstored),
                 delivery().memory(),
                 handler.sentAliases());
+    }
+
+    private List<TopicFilter> routesOf(List<SubscriptionState> unstored) {
+        List<TopicFilter> filters = unstored.stream()
+                .filter(each -> each.delivery != null)
+                .map(each -> each.filter)
+                .toList();
+        return node.ports().sessions() instanceof LargeSessions store && store.keepsRoutes(filters)
+                ? List.of()
+                : filters;
     }
 
     private void parked(FrontConnection.Handover handover, Payload seal) {

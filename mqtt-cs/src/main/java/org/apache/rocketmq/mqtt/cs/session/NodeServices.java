@@ -78,7 +78,11 @@ public record NodeServices(
                 pendingWrites,
                 connectionLimiter,
                 overload,
-                new SubscribeChecks(permissions, settings.maxSubscriptionsPerClient()),
+                new SubscribeChecks(
+                        permissions,
+                        settings.maxSubscriptionsPerClient(),
+                        ports.sessions(),
+                        new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2)),
                 new NodeEvents(ports, registry),
                 observer);
     }

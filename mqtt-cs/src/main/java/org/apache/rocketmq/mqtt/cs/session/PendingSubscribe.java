@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties.UserProperty;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A SUBSCRIBE that is not answered yet, owned by its {@link SubscribeFlow}. */
 final class PendingSubscribe {
 
-    private final int packetId;
+    private final Subscribe packet;
     /** For shared subscriptions. */
     final OrderBy order;
     /** For replays; null if the packet has none. */
@@ -35,6 +36,10 @@ final class PendingSubscribe {
     final List<Request> requests;
 
     private final Consumer<PendingSubscribe> onDecided;
+
+    /** How many requests were handed out, and how many of those have no result yet. */
+    private int begun;
+
     private int undecided;
 
     /** Null until all requests are decided. */
@@ -89,16 +94,37 @@ final class PendingSubscribe {
         }
     }
 
-    /** @param onDecided called once, when all requests are decided */
+    /** @param onDecided called whenever all requests of the slices so far are decided */
     PendingSubscribe(Subscribe packet, Consumer<PendingSubscribe> onDecided) {
         this.onDecided = onDecided;
-        this.packetId = packet.packetId();
+        this.packet = packet;
         this.order = OrderBy.wantedBy(packet.userProperties());
         this.offset = offsetIn(packet);
         this.requests = packet.requests().stream()
                 .map(wanted -> new Request(this, wanted))
                 .toList();
-        this.undecided = requests.size();
+    }
+
+    /** The caller must decide these requests. */
+    List<Request> nextSlice() {
+        List<Request> slice = requests.subList(begun, Math.min(requests.size(), begun + Slices.SIZE));
+        begun += slice.size();
+        undecided += slice.size();
+        return slice;
+    }
+
+    boolean hasNextSlice() {
+        return begun < requests.size();
+    }
+
+    int undecided() {
+        return undecided;
+    }
+
+    /** The requests that were in no slice yet. */
+    Subscribe rest() {
+        return new Subscribe(
+                packet.packetId(), packet.requests().subList(begun, requests.size()), packet.userProperties());
     }
 
     static @Nullable String offsetIn(Subscribe packet) {
@@ -117,7 +143,7 @@ final class PendingSubscribe {
     SubAck subAck(boolean hidesDenials, PacketProperties requested) {
         boolean isHidden = hidesDenials && requests.stream().anyMatch(each -> each.code == ReasonCode.NOT_AUTHORIZED);
         return new SubAck(
-                packetId,
+                packet.packetId(),
                 requests.stream()
                         .map(request -> hidesDenials && request.code == ReasonCode.NOT_AUTHORIZED
                                 ? ReasonCode.UNSPECIFIED_ERROR

@@ -96,7 +96,7 @@ final class Session {
                 ? loop.commits().open(owned.claimed().claim(), ownership.owner(), owned.unwritten(), this::writeRefused)
                 : SessionWriter.NONE;
         this.delivery = deliveries.apply(writer);
-        this.subscriptions = new Subscriptions(connection, loop, delivery, writer, events);
+        this.subscriptions = new Subscriptions(connection, ownership.owner(), loop, delivery, writer, events);
         this.publishes = new PublishFlow(connection, node, ownership.slot(), writer, requests, onFinished);
         this.subscribes = new SubscribeFlow(connection, node, subscriptions, delivery, events, requests, onFinished);
         this.acks = new AckFlow(
@@ -153,7 +153,7 @@ final class Session {
             }
             Absence absence = new Absence(queues, ownership.owner());
             absence.end(
-                    () -> writer.flush(() -> subscribeAutomatically(state, () -> {
+                    () -> writer.flush(() -> prepareResume(state, now, absence, () -> {
                         events.connected();
                         accept(isKnownToClient, answer); // [MQTT-3.2.2-2]
                         node.meters().resumed.increment();
@@ -166,6 +166,14 @@ final class Session {
             StartPoint from = state.positions().getOrDefault(directQueue, now);
             events.storedSessionStarted(from);
             writer.flush(() -> begin(directQueue, from, answer, listener));
+        }
+    }
+
+    private void prepareResume(SessionState state, StartPoint now, Absence absence, Runnable then) {
+        if (node.subscribeChecks().memory.allows(state.subscriptions().size())) {
+            subscriptions.prepare(state, now, absence, () -> subscribeAutomatically(state, then));
+        } else {
+            refuse(SubscriptionMemory.FULL);
         }
     }
 
@@ -328,6 +336,12 @@ final class Session {
         boolean hasLeft = hasDisconnected || cause == DisconnectReason.CONNECTION_LOST;
         if (hasDisconnected && !writer.isStored()) {
             publishes.willNotBeSentAgain();
+        }
+        if (writer.isStored()) {
+            subscribes.notBegun().forEach(subscriptions::subscribeAtEnd);
+            if (unsubscribes != null) {
+                unsubscribes.applyRest();
+            }
         }
         for (Object input : waiting) {
             if (connection.hasEnded()) {

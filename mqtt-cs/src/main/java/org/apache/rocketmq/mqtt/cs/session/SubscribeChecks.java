@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -11,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.cs.access.Limit;
 import org.apache.rocketmq.mqtt.cs.access.Permissions;
 import org.apache.rocketmq.mqtt.cs.access.Refusal;
@@ -27,15 +29,23 @@ final class SubscribeChecks {
 
     private static final Logger LOG = LoggerFactory.getLogger(SubscribeChecks.class);
 
-    /** Characters of all filters in a persistent session, which is read and written as a whole. */
-    private static final int MAX_STORED_CHARACTERS = 256 << 10;
+    /** Characters of all filters in a persistent session, which must be read before the CONNACK. */
+    private static final int MAX_STORED_CHARACTERS = 32 << 20;
+
+    /** The same if each change reads and writes the whole session. */
+    private static final int MAX_CHARACTERS_OF_WHOLE = 256 << 10;
 
     private static final int MAX_LOGGED = 3;
 
     private final Permissions permissions;
     private final int maxFilters;
 
-    SubscribeChecks(Permissions permissions, int maxFilters) {
+    private final SessionStore sessions;
+    final SubscriptionMemory memory;
+
+    SubscribeChecks(Permissions permissions, int maxFilters, SessionStore sessions, SubscriptionMemory memory) {
+        this.sessions = sessions;
+        this.memory = memory;
         this.permissions = permissions;
         this.maxFilters = maxFilters;
     }
@@ -108,16 +118,25 @@ final class SubscribeChecks {
                 .mapToInt(each -> each.value().length())
                 .sum();
         return state.subscriptions().size() < maxFilters
-                && characters + filter.value().length() <= MAX_STORED_CHARACTERS;
+                && canStore((long) characters + filter.value().length());
+    }
+
+    private boolean canStore(long characters) {
+        return characters <= MAX_CHARACTERS_OF_WHOLE
+                || (characters <= MAX_STORED_CHARACTERS
+                        && sessions instanceof LargeSessions store
+                        && store.storesParts());
     }
 
     /** Whether the client may have one more subscription, beside so many filters of so many characters. */
-    boolean hasRoomFor(ConnectedClient client, TopicFilter filter, int filters, int characters) {
+    boolean hasRoomFor(ConnectedClient client, TopicFilter filter, int filters, long characters) {
         String limit = null;
-        if (client.isStored() && characters + filter.value().length() > MAX_STORED_CHARACTERS) {
+        if (client.isStored() && !canStore(characters + filter.value().length())) {
             limit = "filters of " + characters + " characters (expected: fewer)";
         } else if (filters >= maxFilters) {
             limit = filters + " filters (expected: at most maxSubscriptionsPerClient=" + maxFilters + ")";
+        } else if (!memory.allows(filters + 1)) {
+            limit = filters + " filters, and " + SubscriptionMemory.FULL;
         }
         return isAllowed(
                 client, filter, limit == null ? null : permissions.reached(Limit.SUBSCRIPTIONS, client.id(), limit));
@@ -130,16 +149,19 @@ final class SubscribeChecks {
         return refusal == null;
     }
 
+    boolean mayResume(ConnectedClient client, TopicFilter filter, Qos qos) {
+        TopicFilter topics = ReplayFilter.topicsOf(filter);
+        return topics != null
+                && SpecialTopics.faultOfSubscription(filter, null) == null // earlier builds have stored such filters
+                && permissions.resume(client.person(), topics, qos) == null
+                && !isReplayDenied(client, filter, topics, qos);
+    }
+
     /** Returns the subscriptions of a resumed session that are no longer allowed. */
     Set<TopicFilter> findForbidden(ConnectedClient client, Map<TopicFilter, Qos> subscriptions) {
         Set<TopicFilter> forbidden = new HashSet<>(0);
         subscriptions.forEach((filter, qos) -> {
-            TopicFilter topics = ReplayFilter.topicsOf(filter);
-            if (topics == null
-                    || SpecialTopics.faultOfSubscription(filter, null)
-                            != null // earlier builds have stored such filters
-                    || permissions.resume(client.person(), topics, qos) != null
-                    || isReplayDenied(client, filter, topics, qos)) {
+            if (!mayResume(client, filter, qos)) {
                 forbidden.add(filter);
             }
         });

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -13,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.SubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.PacketProperties;
@@ -27,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * sends the SUBACK, and then sends the retained messages. No message of a new subscription precedes its SUBACK: MQTT
  * allows that, but mosquitto never does it, and many clients install their handler only then.
  *
- * <p>Several packets take these steps in parallel, and are answered in their order. If a packet is not finished in time,
- * the connection is closed: then the device tries again. Owns the unanswered packets, until {@link #close}. Event loop
- * only.
+ * <p>Several packets take these steps in parallel, up to about one {@linkplain Slices slice} of filters, and are answered
+ * in their order. If a packet makes no progress in time, the connection is closed: then the device tries again. Owns the
+ * unanswered packets, until {@link #close}. Event loop only.
  */
 final class SubscribeFlow {
 
@@ -55,6 +58,11 @@ final class SubscribeFlow {
     private @Nullable ArrayDeque<PendingSubscribe> queued;
     /** A SUBACK was sent, and its retained messages go out before anything else happens. */
     private boolean answering;
+
+    private boolean isSliceScheduled;
+
+    /** How many slices have begun after they had to wait. */
+    private int lateSlices;
 
     /** @param onFinished called whenever a packet is answered and its retained messages are on their way */
     SubscribeFlow(
@@ -90,7 +98,7 @@ final class SubscribeFlow {
 
     /** The packet waits behind others, and that counts towards its deadline. */
     void onQueued(Subscribe packet) {
-        PendingSubscribe pending = new PendingSubscribe(packet, this::readRetained);
+        PendingSubscribe pending = new PendingSubscribe(packet, this::decided);
         if (queued == null) {
             queued = new ArrayDeque<>(1);
         }
@@ -100,7 +108,7 @@ final class SubscribeFlow {
 
     void onSubscribe(Subscribe packet) {
         PendingSubscribe pending =
-                queued == null || queued.isEmpty() ? new PendingSubscribe(packet, this::readRetained) : queued.remove();
+                queued == null || queued.isEmpty() ? new PendingSubscribe(packet, this::decided) : queued.remove();
         start(pending);
     }
 
@@ -110,23 +118,90 @@ final class SubscribeFlow {
      * @param onAnswer called before the first message is sent, unless the session ends
      */
     void subscribeForServer(List<Subscription> wanted, Consumer<SubAck> onAnswer) {
-        PendingSubscribe pending = new PendingSubscribe(new Subscribe(0, wanted, List.of()), this::readRetained);
+        PendingSubscribe pending = new PendingSubscribe(new Subscribe(0, wanted, List.of()), this::decided);
         pending.onAnswer = onAnswer;
         start(pending);
     }
 
     private void start(PendingSubscribe pending) {
+        boolean mayBegin = hasRoom() && firstWithSlice() == null;
         unanswered.add(pending);
         requests.add(pending.requests.size() * REQUEST_SIZE);
-        subscriptions.subscribe(pending);
+        if (mayBegin) {
+            subscriptions.subscribe(pending.nextSlice());
+        }
         if (!pending.isReady && pending.timeout == null) {
             await(pending, 1);
         }
     }
 
+    private boolean hasRoom() {
+        int undecided = 0;
+        for (PendingSubscribe pending : unanswered) {
+            undecided += pending.undecided();
+        }
+        return undecided < Slices.SIZE;
+    }
+
+    private @Nullable PendingSubscribe firstWithSlice() {
+        for (PendingSubscribe pending : unanswered) {
+            if (pending.hasNextSlice()) {
+                return pending;
+            }
+        }
+        return null;
+    }
+
+    private void decided(PendingSubscribe pending) {
+        if (!pending.hasNextSlice()) {
+            readRetained(pending);
+        }
+        scheduleSlice();
+    }
+
+    private void scheduleSlice() {
+        if (!isSliceScheduled && firstWithSlice() != null) {
+            isSliceScheduled = true;
+            Future<?> unused = connection.schedule(this::beginSlice, Duration.ZERO);
+        }
+    }
+
+    private void beginSlice() {
+        isSliceScheduled = false;
+        PendingSubscribe next = firstWithSlice();
+        if (next != null && hasRoom()) {
+            lateSlices++;
+            subscriptions.subscribe(next.nextSlice());
+            scheduleSlice();
+        }
+    }
+
+    /** What the {@link Subscriptions} have not seen of the packets that have started. */
+    List<Subscribe> notBegun() {
+        return unanswered.stream().map(PendingSubscribe::rest).toList();
+    }
+
+    /** Changes with each slice of filters that begins late, or whose retained messages are read. */
+    private int progress() {
+        int read = 0;
+        for (PendingSubscribe pending : unanswered) {
+            read += pending.retained == null ? 0 : pending.retained.answered();
+        }
+        return lateSlices + read / Slices.SIZE;
+    }
+
     /** @param number of this wait, from 1 */
     private void await(PendingSubscribe pending, int number) {
-        pending.timeout = connection.schedule(() -> timedOut(pending, number), settings.metadataTimeout());
+        int before = progress();
+        pending.timeout = connection.schedule(
+                () -> {
+                    if (progress() == before) {
+                        timedOut(pending, number);
+                    } else {
+                        await(pending, 1);
+                    }
+                },
+                settings.metadataTimeout());
     }
 
     private void timedOut(PendingSubscribe pending, int waits) {

@@ -9,6 +9,7 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,9 +18,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
@@ -32,9 +35,12 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Subscribe;
 import org.apache.rocketmq.mqtt.cs.codec.ReasonCode;
 import org.apache.rocketmq.mqtt.cs.deliver.Absence;
+import org.apache.rocketmq.mqtt.cs.deliver.GradualResume;
 import org.apache.rocketmq.mqtt.cs.deliver.ReplaySource;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedSubscription;
@@ -69,6 +75,7 @@ final class Subscriptions {
     private static final String NO_START_POINT = "RocketMQ has not told its start point";
 
     private final ClientConnection connection;
+    private final SessionOwner owner;
     private final EventLoopServices loop;
     private final SessionDelivery delivery;
     private final SessionWriter writer;
@@ -80,16 +87,24 @@ final class Subscriptions {
     private final Map<TopicFilter, SubscriptionState> subscriptions = new HashMap<>(0);
 
     /** Length of all filters. */
-    private int characters;
+    private long characters;
+
+    /** What the {@link SubscriptionMemory} counts for this client. */
+    private long countedBytes;
+
+    /** Null except from {@link #prepare} to {@link #resume} of a large session. */
+    private @Nullable GradualResume gradual;
 
     Subscriptions(
             ClientConnection connection,
+            SessionOwner owner,
             EventLoopServices loop,
             SessionDelivery delivery,
             SessionWriter writer,
             SessionEvents events) {
         NodeServices node = loop.node();
         this.connection = connection;
+        this.owner = owner;
         this.loop = loop;
         this.delivery = delivery;
         this.writer = writer;
@@ -120,6 +135,38 @@ final class Subscriptions {
         return false;
     }
 
+    /** Does most of the work of {@link #resume} for a large session beforehand, in slices. Nothing is delivered yet. */
+    void prepare(SessionState state, StartPoint now, Absence absence, Runnable then) {
+        if (!resumesGradually(state)) {
+            then.run();
+            return;
+        }
+        Slices.forEach(
+                owner,
+                state.subscriptions().entrySet().iterator(),
+                each -> {
+                    TopicFilter filter = each.getKey();
+                    if (!connection.hasEnded()
+                            && !filter.isShared()
+                            && !ReplayFilter.isOne(filter.value())
+                            && checks.mayResume(connection.client(), filter, each.getValue())) {
+                        resume(filter, state, now, absence, Collections.emptySet());
+                    }
+                },
+                () -> {
+                    if (!connection.hasEnded()) {
+                        then.run();
+                    }
+                });
+    }
+
+    private boolean resumesGradually(SessionState state) {
+        if (gradual == null && state.subscriptions().size() > Slices.SIZE) {
+            gradual = new GradualResume(delivery, state, events::messagesExpired);
+        }
+        return gradual != null;
+    }
+
     /**
      * Continues the subscriptions of a stored session. The metadata keeps their routes, but the routes of this node are
      * missing.
@@ -128,43 +175,63 @@ final class Subscriptions {
      * @param routed routes that the caller has added; those that the subscriptions own from now on are taken out
      */
     void resume(SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
-        Set<TopicFilter> forbidden = checks.findForbidden(connection.client(), state.subscriptions());
+        Map<TopicFilter, Qos> left = state.subscriptions();
+        if (resumesGradually(state)) {
+            left = left.entrySet().stream()
+                    .filter(each -> !subscriptions.containsKey(each.getKey()))
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        }
+        Set<TopicFilter> forbidden = checks.findForbidden(connection.client(), left);
         forbidden.forEach(this::storeEnd);
-        state.subscriptions().forEach((filter, qos) -> {
+        for (TopicFilter filter : left.keySet()) {
             if (!forbidden.contains(filter)) {
-                SubscriptionState subscription =
-                        add(new Subscription(filter, qos, state.optionsOf(filter), RetainHandling.NEVER), null);
-                subscription.resumed();
-                if (filter.isShared()) {
-                    join(
-                            subscription,
-                            OrderBy.NONE,
-                            fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
-                    return;
-                }
-                QueueName queue = SubscriptionState.queueOf(filter, queues);
-                StartPoint from = state.positions().getOrDefault(queue, now);
-                if (ReplayFilter.isOne(filter.value())) {
-                    subscription.replay = delivery.replay(subscription.wanted, ReplayPosition.ofStored(from));
-                    subscription.replay.resume(state.inflight());
-                    meters.subscriptions.up();
-                    return;
-                }
-                subscription.delivery = delivery.resume(queue, from, absence, qos);
-                subscription.delivery.grant(subscription.wanted);
-                meters.subscriptions.up();
-                subscription.routed = routed.remove(filter);
-                if (!subscription.routed) {
-                    subscription.delivery.awaitRoute();
-                    addMissingRoute(subscription);
-                }
+                resume(filter, state, now, absence, routed);
             }
-        });
+        }
+        if (gradual != null) {
+            gradual.start();
+            gradual = null;
+        }
+    }
+
+    private void resume(
+            TopicFilter filter, SessionState state, StartPoint now, Absence absence, Set<TopicFilter> routed) {
+        Qos qos = Objects.requireNonNull(state.subscriptions().get(filter));
+        SubscriptionState subscription =
+                add(new Subscription(filter, qos, state.optionsOf(filter), RetainHandling.NEVER), null);
+        subscription.resumed();
+        if (filter.isShared()) {
+            join(
+                    subscription,
+                    OrderBy.NONE,
+                    fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
+            return;
+        }
+        QueueName queue = SubscriptionState.queueOf(filter, queues);
+        StartPoint from = state.positions().getOrDefault(queue, now);
+        if (ReplayFilter.isOne(filter.value())) {
+            subscription.replay = delivery.replay(subscription.wanted, ReplayPosition.ofStored(from));
+            subscription.replay.resume(state.inflight());
+            meters.subscriptions.up();
+            return;
+        }
+        subscription.delivery = gradual == null
+                ? delivery.resume(queue, from, absence, qos)
+                : gradual.add(queue, from, absence, qos, () -> addMissingRoute(subscription));
+        subscription.delivery.grant(subscription.wanted);
+        meters.subscriptions.up();
+        subscription.routed = routed.remove(filter);
+        if (!subscription.routed) {
+            subscription.delivery.awaitRoute();
+        }
+        if (gradual == null) {
+            addMissingRoute(subscription);
+        }
     }
 
     /** Without the route, other nodes do not notify this one of new messages. */
     private void addMissingRoute(SubscriptionState subscription) {
-        if (!subscription.ended) {
+        if (!subscription.ended && !subscription.routed) {
             connection.call(() -> routes.add(subscription.filter), added -> routeAdded(subscription), fault -> {
                 meters.subscriptionDelayed(
                         connection.client().id(),
@@ -175,11 +242,11 @@ final class Subscriptions {
         }
     }
 
-    /** Decides each request of a packet, now or later, as if each had its own packet [MQTT-3.8.4-4]. */
-    void subscribe(PendingSubscribe pending) {
+    /** Decides requests of a packet, now or later, as if each had its own packet [MQTT-3.8.4-4]. */
+    void subscribe(List<Request> slice) {
         Map<SubscriptionState, List<Request>> changed = new LinkedHashMap<>(0);
         List<SubscriptionState> unrouted = new ArrayList<>(0);
-        pending.requests.forEach(request -> subscribe(request, changed, unrouted));
+        slice.forEach(request -> subscribe(request, changed, unrouted));
         if (!unrouted.isEmpty()) {
             findStartPointsBeforeRoutes(unrouted);
         }
@@ -246,6 +313,7 @@ final class Subscriptions {
         subscription.replayFrom = replay == null ? null : replay.start(offset);
         subscriptions.put(subscription.filter, subscription);
         characters += subscription.filter.value().length();
+        countMemory();
         return subscription;
     }
 
@@ -541,8 +609,15 @@ final class Subscriptions {
         boolean removed = subscriptions.remove(subscription.filter, subscription);
         if (removed) {
             characters -= subscription.filter.value().length();
+            countMemory();
         }
         return removed;
+    }
+
+    private void countMemory() {
+        long bytes = SubscriptionMemory.bytesOf(subscriptions.size(), characters);
+        checks.memory.add(bytes - countedBytes);
+        countedBytes = bytes;
     }
 
     private void storeEnd(TopicFilter filter) {
@@ -559,8 +634,11 @@ final class Subscriptions {
     }
 
     void close() {
-        subscriptions.values().forEach(this::end);
+        List<SubscriptionState> all = List.copyOf(subscriptions.values());
+        all.forEach(each -> each.ended = true);
         subscriptions.clear();
+        countMemory();
+        Slices.forEach(owner, all.iterator(), this::end, () -> {});
     }
 
     private void end(SubscriptionState subscription) {

@@ -89,7 +89,13 @@ public final class Takeovers implements RouteListener {
                 return answer;
             }
             changesLost.increment();
-            return new LastChanges(0, List.of(), disconnected).encode();
+            // Without the changes of subscriptions, which the client has no answer to, the others may fit.
+            List<SessionChange> progress = last.changes().stream()
+                    .filter(each ->
+                            !(each instanceof SessionChange.Subscribed || each instanceof SessionChange.Unsubscribed))
+                    .toList();
+            answer = new LastChanges(last.epoch(), progress, disconnected).encode();
+            return answer.size() <= MAX_ANSWER_BYTES ? answer : new LastChanges(0, List.of(), disconnected).encode();
         });
     }
 

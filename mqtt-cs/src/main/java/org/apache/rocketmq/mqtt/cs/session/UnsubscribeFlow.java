@@ -4,7 +4,11 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.cs.Slices;
 import org.apache.rocketmq.mqtt.cs.codec.OutgoingPacket.UnsubAck;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Unsubscribe;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
@@ -19,8 +23,36 @@ final class UnsubscribeFlow {
     private final Duration timeout;
     private final Runnable onFinished;
 
-    /** The answers that wait for the metadata, in the order of the packets. */
-    private final ArrayDeque<UnsubAck> unsent = new ArrayDeque<>(0);
+    /** The packets that are not answered, in their order. */
+    private final ArrayDeque<Pending> unanswered = new ArrayDeque<>(0);
+
+    /** Filters whose end waits for the metadata. Further ones wait while these fill a {@linkplain Slices slice}. */
+    private int unstored;
+
+    private static final class Pending {
+        final Unsubscribe packet;
+
+        /** One for each filter that has ended. */
+        final List<Integer> codes = new ArrayList<>(1);
+
+        int stored;
+
+        Pending(Unsubscribe packet) {
+            this.packet = packet;
+        }
+
+        List<TopicFilter> rest() {
+            return packet.filters().subList(codes.size(), packet.filters().size());
+        }
+
+        boolean isStored() {
+            return stored == packet.filters().size();
+        }
+
+        int size() {
+            return packet.filters().size() * SubscribeFlow.REQUEST_SIZE;
+        }
+    }
 
     /**
      * @param timeout how long the metadata may take
@@ -43,29 +75,56 @@ final class UnsubscribeFlow {
 
     /** Whether an UNSUBSCRIBE is not answered. */
     boolean isUnsubscribing() {
-        return !unsent.isEmpty();
+        return !unanswered.isEmpty();
     }
 
     /** Answers even if there was no such subscription [MQTT-3.10.4-5]. */
     void onUnsubscribe(Unsubscribe packet) {
-        UnsubAck answer = new UnsubAck(packet.packetId(), subscriptions.unsubscribe(packet.filters()));
-        if (!writer.isStored()) {
-            finish(answer);
+        Pending pending = new Pending(packet);
+        unanswered.add(pending);
+        requests.add(pending.size());
+        endSlice();
+    }
+
+    private void endSlice() {
+        Pending next = unanswered.stream()
+                .filter(each -> !each.rest().isEmpty())
+                .findFirst()
+                .orElse(null);
+        if (next == null || unstored >= Slices.SIZE) {
             return;
         }
-        unsent.add(answer);
-        requests.add(SubscribeFlow.REQUEST_SIZE);
+        int count = Math.min(Slices.SIZE, next.rest().size());
+        unstored += count;
+        next.codes.addAll(subscriptions.unsubscribe(next.rest().subList(0, count)));
+        if (!writer.isStored()) {
+            stored(next, count);
+            return;
+        }
         Future<?> timer = connection.schedule(
                 () -> connection.close(DisconnectReason.UNSUBSCRIBE_FAILED, "the metadata does not store it"), timeout);
         CompletionStage<Void> unused = writer.flush().whenComplete((done, fault) -> {
             timer.cancel(false);
-            requests.answered(SubscribeFlow.REQUEST_SIZE);
-            finish(unsent.remove()); // the earlier packets are stored too, and their answers go first
+            stored(next, count); // even if the session has ended, because the pending requests must be removed
         });
     }
 
-    private void finish(UnsubAck answer) {
-        connection.send(answer);
-        onFinished.run();
+    private void stored(Pending pending, int count) {
+        unstored -= count;
+        pending.stored += count;
+        while (!unanswered.isEmpty() && (unanswered.element().isStored() || connection.hasEnded())) {
+            Pending first = unanswered.remove();
+            connection.send(new UnsubAck(first.packet.packetId(), first.codes));
+            requests.answered(first.size());
+            onFinished.run();
+        }
+        if (!unanswered.isEmpty()) {
+            Future<?> unused = connection.schedule(this::endSlice, Duration.ZERO);
+        }
+    }
+
+    /** The session ends, and stores the end of the remaining filters with its last changes. */
+    void applyRest() {
+        unanswered.forEach(pending -> subscriptions.unsubscribe(pending.rest()));
     }
 }

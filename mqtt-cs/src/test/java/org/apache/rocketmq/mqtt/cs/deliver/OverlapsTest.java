@@ -9,7 +9,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class OverlapsTest {
 
@@ -23,24 +24,15 @@ final class OverlapsTest {
             .map(TopicName::new)
             .toList();
 
-    @Test
-    void knowsWhichFiltersHaveATopicInCommon() {
-        for (TopicFilter one : FILTERS) {
-            for (TopicFilter other : FILTERS) {
-                assertThat(Overlaps.mayMatchOneTopic(one, other))
-                        .as("%s and %s", one, other)
-                        .isEqualTo(TOPICS.stream().anyMatch(topic -> one.matches(topic) && other.matches(topic)));
-            }
-        }
-    }
-
-    @Test
-    void findsAllOtherMatchingFiltersWhileTheyChange() {
+    @ParameterizedTest
+    @ValueSource(ints = {3, 16})
+    void findsAllOtherMatchingFiltersWhileTheyChange(int most) {
         Random random = new Random(1);
         Overlaps<TopicFilter> overlaps = new Overlaps<>();
-        List<TopicFilter> present = new ArrayList<>();
+        List<TopicFilter> present = new ArrayList<>(FILTERS.subList(0, most));
+        present.forEach(each -> overlaps.add(each, each));
         for (int i = 0; i < 300; i++) {
-            TopicFilter changed = present.size() > 3 ? present.get(0) : FILTERS.get(random.nextInt(FILTERS.size()));
+            TopicFilter changed = present.size() > most ? present.get(0) : FILTERS.get(random.nextInt(FILTERS.size()));
             if (present.remove(changed)) {
                 overlaps.remove(changed, changed);
             } else {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -130,6 +131,11 @@ final class SubscribedQueue {
     CompletionStage<Long> endOfSearchAt(String broker) {
         Search search = searchAt(broker);
         return search == null ? null : search.end;
+    }
+
+    /** Completes when the running searches have ended. */
+    CompletionStage<Void> searched() {
+        return Stages.all(searches.stream().map(Search::end).toList());
     }
 
     private synchronized void setRunning(Search search, boolean isRunning) {

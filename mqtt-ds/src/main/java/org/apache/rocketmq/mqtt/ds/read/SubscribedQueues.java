@@ -230,6 +230,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             }
 
             @Override
+            public CompletionStage<Void> searched() {
+                return joined.searched();
+            }
+
+            @Override
             public CompletionStage<Long> endOffset(String name) {
                 if (buckets.hasBegun()) {
                     return CompletableFuture.completedStage(-1L); // offsets do not count the messages of this queue

@@ -71,8 +71,9 @@ final class ClaimSender {
     /** Completes when all nodes know the client's new route. */
     CompletionStage<Claimed> unpark(Claim parked, Payload seal) {
         long attempt = attempts.incrementAndGet();
-        CompletionStage<Outcome> done =
-                meta.done(new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY);
+        CompletionStage<Outcome> done = meta.done(
+                        new Command.UnparkSession(node, parked, seal, attempt), Category.RETRY)
+                .thenCompose(this::withParts);
         return meta.knownToAll(done)
                 .whenComplete((known, fault) -> {
                     if (fault != null) {
@@ -85,6 +86,15 @@ final class ClaimSender {
                     }
                     throw new GatewayException(Category.REFUSED, parked + " is not parked with this ticket");
                 });
+    }
+
+    /** Turns {@link Result.ClaimedInParts} into {@link Result.Claimed}. */
+    CompletionStage<Outcome> withParts(Outcome outcome) {
+        return outcome.result() instanceof Result.ClaimedInParts large
+                ? new PartReader(meta)
+                        .complete(large)
+                        .thenApply(claimed -> new Outcome(new Result.Claimed(claimed), outcome.revision()))
+                : CompletableFuture.completedStage(outcome);
     }
 
     /** Otherwise a claim without a connection could keep its will for as long as this node lives. */

@@ -23,8 +23,10 @@ record MetaClientDirectory(MetaOperations meta, long longestMillis, Scheduler sc
     @Override
     public CompletionStage<Optional<Found>> find(ClientId client) {
         return afterMove(client, new MoveWait(scheduler), false)
-                .thenApply(found ->
-                        Optional.ofNullable(found.client()).map(entry -> new Found(entryOf(entry), found.state())));
+                .thenCompose(found -> new PartReader(meta)
+                        .complete(found.state(), found.parts())
+                        .thenApply(state ->
+                                Optional.ofNullable(found.client()).map(entry -> new Found(entryOf(entry), state))));
     }
 
     @Override

@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -29,6 +31,9 @@ final class MetaRouteTable implements RouteTable {
     private static final Logger LOG = LoggerFactory.getLogger(MetaRouteTable.class);
     private static final long RETRY_MILLIS = 1_000;
 
+    /** A client may leave 100,000 filters at once, and the commands of others must not wait behind them. */
+    private static final int MAX_REMOVING = 1_000;
+
     private final MetaOperations meta;
     private final RouteReplica replica;
     private final RouteSender sender;
@@ -38,6 +43,11 @@ final class MetaRouteTable implements RouteTable {
 
     /** Guarded by itself. Changes are sent while holding this lock, so that they have their order. */
     private final Map<TopicFilter, Route> routes = new HashMap<>();
+
+    /** Filters without subscribers whose removal is not sent yet. Guarded by {@code routes}, like the next field. */
+    private final Set<TopicFilter> toRemove = new LinkedHashSet<>();
+
+    private int removing;
 
     /** A filter with subscribers on this node, or in its grace time. Guarded by {@code routes}. */
     private static final class Route {
@@ -166,12 +176,32 @@ final class MetaRouteTable implements RouteTable {
 
     /** The caller must hold the lock of {@code routes}. */
     private void sendRemove(TopicFilter filter) {
+        if (removing >= MAX_REMOVING) {
+            toRemove.add(filter);
+            return;
+        }
+        removing++;
         CompletionStage<Void> unused = sender.remove(filter).whenComplete((done, fault) -> {
             if (fault != null && !meta.isClosed()) {
                 LOG.debug("route not removed, will be retried filter={}", filter, fault);
                 scheduler.after(RETRY_MILLIS, () -> retryRemove(filter));
             }
+            synchronized (routes) {
+                if (--removing == MAX_REMOVING / 2 && !toRemove.isEmpty() && !meta.isClosed()) {
+                    scheduler.after(0, this::removeMore);
+                }
+            }
         });
+    }
+
+    private void removeMore() {
+        synchronized (routes) {
+            while (removing < MAX_REMOVING && !toRemove.isEmpty()) {
+                TopicFilter filter = toRemove.iterator().next();
+                toRemove.remove(filter);
+                retryRemove(filter);
+            }
+        }
     }
 
     private void retryRemove(TopicFilter filter) {

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +14,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.WithdrawableClaims;
@@ -34,12 +38,14 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
+import org.apache.rocketmq.mqtt.meta.command.SessionParts;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
-final class MetaSessionStore implements SessionStore, SessionParking, DrainedWills, OperatorClaims, WithdrawableClaims {
+final class MetaSessionStore
+        implements SessionStore, SessionParking, DrainedWills, OperatorClaims, WithdrawableClaims, LargeSessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
@@ -109,6 +115,13 @@ final class MetaSessionStore implements SessionStore, SessionParking, DrainedWil
 
     private CompletionStage<Claimed> claimed(ClientId client, CompletionStage<Outcome> sent) {
         return sent.thenCompose(outcome -> {
+            if (outcome.result() instanceof Result.ClaimedInParts large) {
+                return claimed(client, claims.withParts(outcome).whenComplete((whole, fault) -> {
+                    if (fault != null) {
+                        giveUp(large.outcome());
+                    }
+                }));
+            }
             if (outcome.result() instanceof Result.Claimed claimed) {
                 return meta.known(outcome)
                         .whenComplete((here, fault) -> {
@@ -143,7 +156,16 @@ final class MetaSessionStore implements SessionStore, SessionParking, DrainedWil
 
     @Override
     public CompletionStage<Set<Integer>> writeTaken(Claim claim, List<SessionChange> changes) {
-        List<SessionChange> all = List.copyOf(changes);
+        Set<Integer> notTaken = new HashSet<>(0);
+        return ChangeSteps.send(
+                changes,
+                (step, isFirst, isLast) -> writeStep(claim, step).thenApply(ofStep -> {
+                    notTaken.addAll(ofStep);
+                    return notTaken;
+                }));
+    }
+
+    private CompletionStage<Set<Integer>> writeStep(Claim claim, List<SessionChange> all) {
         if (all.stream().noneMatch(SessionChange.Subscribed.class::isInstance)) {
             return meta.done(new Command.WriteSession(claim, all)).thenApply(MetaSessionStore::notTaken);
         }
@@ -181,13 +203,40 @@ final class MetaSessionStore implements SessionStore, SessionParking, DrainedWil
 
     @Override
     public CompletionStage<Void> release(Claim claim, List<SessionChange> last) {
-        return meta.done(new Command.ReleaseSession(claim, List.copyOf(last))).thenApply(outcome -> null);
+        return endWith(claim, last, step -> new Command.ReleaseSession(claim, step))
+                .thenApply(outcome -> null);
     }
 
     @Override
     public CompletionStage<Optional<DueWill>> end(Claim claim, List<SessionChange> last) {
-        return meta.done(new Command.EndSession(node, claim, List.copyOf(last)))
+        return endWith(claim, last, step -> new Command.EndSession(node, claim, step))
                 .thenApply(outcome -> Optional.ofNullable(((Result.Ended) outcome.result()).due()));
+    }
+
+    private CompletionStage<Outcome> endWith(
+            Claim claim, List<SessionChange> last, Function<List<SessionChange>, Command> end) {
+        return ChangeSteps.send(
+                last,
+                (step, isFirst, isLast) -> isLast ? meta.done(end.apply(step)) : writeBeforeEnd(claim, step, end));
+    }
+
+    /** A claim that has ended with the lease of its node refuses a write, but its release may still store changes. */
+    private CompletionStage<Outcome> writeBeforeEnd(
+            Claim claim, List<SessionChange> step, Function<List<SessionChange>, Command> end) {
+        return meta.send(new Command.WriteSession(claim, step))
+                .thenCompose(outcome -> outcome.result() instanceof Result.Refused
+                        ? meta.done(end.apply(step))
+                        : CompletableFuture.completedStage(outcome));
+    }
+
+    @Override
+    public boolean storesParts() {
+        return nodes.allSupport(Feature.FLEETS);
+    }
+
+    @Override
+    public boolean keepsRoutes(Collection<TopicFilter> filters) {
+        return storesParts() && SessionParts.areNeededFor(filters);
     }
 
     @Override
@@ -200,7 +249,11 @@ final class MetaSessionStore implements SessionStore, SessionParking, DrainedWil
         if (!canPark()) {
             return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "parking: " + Feature.NOT_YET));
         }
-        return meta.done(new Command.ParkSession(claim, List.copyOf(last), seal, patience.toMillis()))
+        ChangeSteps.Sender<Outcome> sender = (step, isFirst, isLast) -> {
+            Command.ParkSession park = new Command.ParkSession(claim, step, seal, patience.toMillis());
+            return meta.done(isFirst && isLast ? park : new Command.ParkStep(park, isFirst, isLast));
+        };
+        return (storesParts() ? ChangeSteps.send(last, sender) : sender.send(List.copyOf(last), true, true))
                 .thenApply(outcome -> null);
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
@@ -82,8 +83,17 @@ public sealed interface Answer {
         }
     }
 
-    /** @param client null if the client is not connected and has no session */
-    record FoundClient(@Nullable Client client, SessionState state) implements Answer {}
+    /**
+     * @param client null if the client is not connected and has no session
+     * @param parts for {@link Query.ReadParts}; 0 if the state is complete
+     */
+    record FoundClient(@Nullable Client client, SessionState state, long parts) implements Answer {}
+
+    /**
+     * @param parts as they are stored, in the format {@link MetaCodec#STATE}
+     * @param next name of the next part; null on the last page
+     */
+    record PartPage(List<Payload> parts, @Nullable String next) implements Answer {}
 
     /** @param next id to continue after; null on the last page. There can be more pages after an empty one */
     record ClientPage(List<Client> clients, @Nullable String next) implements Answer {}

@@ -70,6 +70,9 @@ public sealed interface Command {
     /** Refused unless the claim is live, or already parked with this seal. */
     record ParkSession(Claim claim, List<SessionChange> last, Payload seal, long patienceMillis) implements Command {}
 
+    /** Parks a session whose changes need several commands. The claim stays live until the last. */
+    record ParkStep(ParkSession park, boolean isFirst, boolean isLast) implements Command {}
+
     /**
      * Returns {@link Result.Claimed}, or {@link Result.Compared} if the claim is not parked with this seal.
      *

@@ -160,6 +160,12 @@ public final class MetaCodec {
             .add(29, Command.UnparkSession.class, TEXT, CLAIM, PAYLOAD, NUMBER)
             .add(30, Command.AbandonUnpark.class, TEXT, CLIENT, NUMBER)
             .add(31, Command.DelayWill.class, CLAIM, NUMBER)
+            .add(
+                    32,
+                    Command.ParkStep.class,
+                    record(Command.ParkSession.class, CLAIM, CHANGES_AHEAD, PAYLOAD, NUMBER),
+                    FLAG,
+                    FLAG)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -204,6 +210,7 @@ public final class MetaCodec {
                     TEXT.optional(),
                     SMALL)
             .add(10, Query.FindTimed.class, TEXT, TEXT)
+            .add(11, Query.ReadParts.class, NUMBER, TEXT)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -230,9 +237,11 @@ public final class MetaCodec {
                     record(Answer.Member.class, TEXT, TEXT, NUMBER).list(),
                     record(Answer.Living.class, NODE, NUMBER).list(),
                     DUTIES)
-            .add(7, Answer.FoundClient.class, LISTED_CLIENT.optional(), STATE)
+            .add(7, Answer.FoundClient.class, LISTED_CLIENT.optional(), STATE, absent(0L))
+            .add(7, Answer.FoundClient.class, LISTED_CLIENT.optional(), STATE, NUMBER)
             .add(8, Answer.ClientPage.class, LISTED_CLIENT.list(), TEXT.optional())
             .add(9, Answer.TimedPage.class, record(Timetable.Page.class, TIMED.list(), TEXT.optional(), NUMBER))
+            .add(10, Answer.PartPage.class, PAYLOAD.list(), TEXT.optional())
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =
@@ -305,12 +314,11 @@ public final class MetaCodec {
     }
 
     private static Codec<Result> result(Codec<DueWill> dueWill, Codec<Long> fencedEpoch) {
+        Codec<Claimed> claimed =
+                record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional(), fencedEpoch);
         return new Union<Result>("result")
                 .add(1, Result.Done.class)
-                .add(
-                        2,
-                        Result.Claimed.class,
-                        record(Claimed.class, CLAIM, FLAG, STATE, dueWill.optional(), TEXT.optional(), fencedEpoch))
+                .add(2, Result.Claimed.class, claimed)
                 .add(3, Result.Expired.class, SMALL)
                 .add(4, Result.Refused.class, TEXT)
                 .add(5, Result.Compared.class, FLAG)
@@ -320,6 +328,7 @@ public final class MetaCodec {
                 .add(9, Result.NotTaken.class, SMALL.list())
                 .add(10, Result.StillEnding.class)
                 .add(11, Result.Moving.class)
+                .add(12, Result.ClaimedInParts.class, claimed, NUMBER)
                 .codec();
     }
 

@@ -78,6 +78,13 @@ public sealed interface Query {
     record FindClient(ClientId client, boolean hasSentAhead) implements Query {}
 
     /**
+     * Reads the {@link SessionParts} of a large session. Returns {@link Answer.PartPage}.
+     *
+     * @param from name of the first part; empty for the first page
+     */
+    record ReadParts(long parts, String from) implements Query {}
+
+    /**
      * Lists clients by id. Returns {@link Answer.ClientPage}.
      *
      * @param after id of the last client that was looked at; null for the first page

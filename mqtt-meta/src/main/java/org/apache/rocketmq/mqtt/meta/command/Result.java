@@ -15,6 +15,14 @@ public sealed interface Result {
 
     record Claimed(SessionStore.Claimed outcome) implements Result {}
 
+    /** Like {@link Claimed}, but the state lacks what {@link Query.ReadParts} returns. */
+    record ClaimedInParts(SessionStore.Claimed outcome, long parts) implements Result {}
+
+    /** @param parts 0 if the state is complete */
+    static Result ofClaim(SessionStore.Claimed outcome, long parts) {
+        return parts == 0 ? new Claimed(outcome) : new ClaimedInParts(outcome, parts);
+    }
+
     /** @param sessions number of deleted sessions; if it is the requested maximum, there may be more */
     record Expired(int sessions) implements Result {}
 
@@ -30,7 +38,7 @@ public sealed interface Result {
     /** Nothing changed, because another process with a valid lease has the node name. Its address may be empty. */
     record NameTaken(String peerAddress) implements Result {}
 
-    /** Clients or wills of dead nodes are left for later entries. A node whose earlier run is among them has not joined. */
+    /** Rows of dead nodes or deleted sessions are left for later entries. A node with such rows has not joined. */
     record StillEnding() implements Result {}
 
     /** Nothing changed, because the session is parked, or was unparked a moment ago. */

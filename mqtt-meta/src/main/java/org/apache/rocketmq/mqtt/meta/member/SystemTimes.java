@@ -123,7 +123,7 @@ final class SystemTimes {
     /** The same answer for operators. */
     Answer in(Answer answer) {
         if (answer instanceof Answer.FoundClient found && found.client() != null) {
-            return new Answer.FoundClient(in(found.client()), found.state());
+            return new Answer.FoundClient(in(found.client()), found.state(), found.parts());
         }
         return answer instanceof Answer.ClientPage page
                 ? new Answer.ClientPage(page.clients().stream().map(this::in).toList(), page.next())

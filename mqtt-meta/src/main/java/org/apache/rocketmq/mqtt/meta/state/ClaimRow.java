@@ -52,7 +52,7 @@ record ClaimRow(
         return isLive() || isParked();
     }
 
-    /** Whether {@link Table#SESSIONS} has a row of the client. */
+    /** Whether {@link Table#SESSIONS} has the present state of the client. */
     boolean hasState() {
         return !clean || isParked();
     }

@@ -27,13 +27,12 @@ record ClientQueries(TableStore store) {
         ClientId client = query.client();
         byte[] key = Keys.of(client.value());
         ClaimRow row = store.get(Table.CLAIMS, key);
-        SessionState state = row == null || !row.hasState() ? null : store.get(Table.SESSIONS, key);
-        if (state != null && !query.hasSentAhead()) {
-            state = state.withoutSentAhead();
-        }
+        byte[] stored = row == null || !row.hasState() ? null : store.get(Table.SESSIONS, key);
+        SessionRow session = stored == null ? new SessionRow(SessionState.EMPTY, 0) : SessionRow.CODEC.decode(stored);
         return new Answer.FoundClient(
                 row == null || row.isOnlyWill() ? null : client(client.value(), row),
-                state == null ? SessionState.EMPTY : state);
+                query.hasSentAhead() ? session.state() : session.state().withoutSentAhead(),
+                session.parts());
     }
 
     Answer list(Query.ListClients query) {

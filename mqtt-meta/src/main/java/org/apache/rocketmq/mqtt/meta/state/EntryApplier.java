@@ -123,7 +123,9 @@ final class EntryApplier {
         } else if (command instanceof Command.ClaimForOperator edit) {
             return claim(edit.claim(), Claimer.OPERATOR, sender);
         } else if (command instanceof Command.ParkSession park) {
-            return transits.park(park);
+            return transits.park(park, true, true);
+        } else if (command instanceof Command.ParkStep step) {
+            return transits.park(step.park(), step.isFirst(), step.isLast());
         } else if (command instanceof Command.UnparkSession unpark) {
             Result refusal = nodes.refusal(unpark.node(), sender);
             return refusal == null ? transits.unpark(unpark) : refusal;

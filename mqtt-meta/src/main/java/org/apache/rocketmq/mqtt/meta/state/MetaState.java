@@ -123,10 +123,12 @@ public final class MetaState implements AutoCloseable {
         return whileOpen(() -> Math.min(firstTime(Keys.BY_CLAIM_TIME), firstTime(Keys.BY_EXPIRY)));
     }
 
-    /** Whether {@link #nextDueMillis} has come, or dead nodes have rows left. Mostly needs no search. */
+    /** Whether {@link #nextDueMillis} has come, or dead nodes or deleted sessions have rows left. */
     public boolean isAnythingDue(long nowMillis) {
-        return whileOpen(() ->
-                !head.ending.isEmpty() || isDue(Keys.BY_CLAIM_TIME, nowMillis) || isDue(Keys.BY_EXPIRY, nowMillis));
+        return whileOpen(() -> !head.ending.isEmpty()
+                || isDue(Keys.BY_CLAIM_TIME, nowMillis)
+                || isDue(Keys.BY_EXPIRY, nowMillis)
+                || SessionPartRows.hasDiscarded(store));
     }
 
     /** Whether dead nodes have rows left, or wills that were assigned to nodes are not published yet. */

@@ -185,7 +185,8 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         sessions.onTime(CLAIMS_PER_ENTRY, newNode(living));
         senders.deleteOld();
         remains.step(newNode(living));
-        return transaction.head.ending.isEmpty() ? Result.DONE : new Result.StillEnding();
+        boolean hasPartsLeft = sessions.states().parts().deleteSome();
+        return transaction.head.ending.isEmpty() && !hasPartsLeft ? Result.DONE : new Result.StillEnding();
     }
 
     /** @return the number of deleted sessions */

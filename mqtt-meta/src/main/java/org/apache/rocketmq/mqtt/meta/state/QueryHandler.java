@@ -40,6 +40,8 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
             return cluster();
         } else if (query instanceof Query.FindClient find) {
             return new ClientQueries(store).find(find);
+        } else if (query instanceof Query.ReadParts read) {
+            return SessionPartRows.page(store, read);
         } else if (query instanceof Query.ListClients list) {
             return new ClientQueries(store).list(list);
         } else if (query instanceof Query.ListTimed list) {

@@ -54,12 +54,11 @@ record SessionRows(
         DueWill overtaken =
                 before == null ? null : overtake(client, before, node, isResumed, claimer != Claimer.OPERATOR);
         SessionState state = SessionState.EMPTY;
+        long parts = 0;
         if (isResumed) {
-            SessionState stored = states.get(client);
-            state = (knowsSentAhead ? stored : stored.withoutSentAhead()).withMissing(command.positions());
-            if (!state.equals(stored)) {
-                states.put(client, state);
-            }
+            SessionRow stored = states.resume(client, command.positions(), knowsSentAhead);
+            state = stored.state();
+            parts = stored.parts();
         } else {
             if (before != null) {
                 deleteSession(client, before); // [MQTT-3.1.2-6]
@@ -87,7 +86,7 @@ record SessionRows(
         long fenced = held == null ? 0 : held.epoch();
         Claimed claimed =
                 new Claimed(claim, isResumed, state, overtaken, previous, knowsSentAhead ? fenced : Claimed.UNKNOWN);
-        return new Result.Claimed(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed);
+        return Result.ofClaim(command.expirySeconds() == null ? PlainParts.of(claimed) : claimed, parts);
     }
 
     private static long expiryOf(ClaimSession command) {
@@ -150,7 +149,7 @@ record SessionRows(
         if (changes.stream().noneMatch(SessionChange.Taken.class::isInstance)) {
             return changes;
         }
-        List<Delivery> inflight = states.get(client).inflight();
+        List<Delivery> inflight = states.get(client).state().inflight();
         List<SessionChange> possible = new ArrayList<>(changes.size());
         for (SessionChange change : changes) {
             if (!(change instanceof SessionChange.Taken taken)
@@ -167,7 +166,7 @@ record SessionRows(
     private boolean takeFromGroup(SessionChange.Taken taken) {
         ClientId group = taken.group();
         boolean isThere = claims.live(new Claim(group, taken.epoch())) != null
-                && states.get(group).inflight().stream()
+                && states.get(group).state().inflight().stream()
                         .anyMatch(each -> each.packetId() == taken.groupPacketId()
                                 && each.source().equals(taken.delivery().source()));
         if (isThere) {
@@ -325,7 +324,7 @@ record SessionRows(
         if (!row.clean()) {
             states.change(client, last);
             expirySeconds = QueueIds.isSession(client)
-                    ? QueueDefinition.keptSeconds(states.get(client))
+                    ? QueueDefinition.keptSeconds(states.get(client).state())
                     : expiring(row, last).expirySeconds();
         }
         ClaimRow ended = row.ended(transaction.nowMillis, expirySeconds);
@@ -350,9 +349,7 @@ record SessionRows(
     }
 
     private void deleteSession(ClientId client, ClaimRow row) {
-        if (row.hasState()) {
-            states.delete(client);
-        }
+        states.deleteIfPresent(client);
         if (!row.clean()) {
             transaction.head.sessions--;
         }

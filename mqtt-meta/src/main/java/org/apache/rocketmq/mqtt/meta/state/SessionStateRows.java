@@ -2,53 +2,126 @@
 package org.apache.rocketmq.mqtt.meta.state;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
+import org.apache.rocketmq.mqtt.meta.command.SessionParts;
 
-/** Changes the states of stored and parked sessions in a transaction, together with their routes. */
+/**
+ * Changes the states of stored and parked sessions in a transaction, together with their routes. A session that has
+ * become large is stored in {@link SessionParts} from then on, so that a change costs the same in all sessions.
+ */
 record SessionStateRows(StateTransaction transaction, RouteRows routes) {
 
     void create(ClientId client, SessionState withoutSubscriptions) {
-        put(client, withoutSubscriptions);
+        put(client, new SessionRow(withoutSubscriptions, 0));
         routes.setClient(client, RouteRow.STORED, true);
     }
 
-    SessionState get(ClientId client) {
-        SessionState state = transaction.get(Table.SESSIONS, Keys.of(client.value()));
-        if (state == null) {
+    SessionRow get(ClientId client) {
+        byte[] row = transaction.get(Table.SESSIONS, Keys.of(client.value()));
+        if (row == null) {
             throw new IllegalStateException("stored session of " + client + " is not there");
         }
-        return state;
+        return SessionRow.CODEC.decode(row);
+    }
+
+    /** Adds the positions of queues that have none, and leaves out what the new owner would not keep up to date. */
+    SessionRow resume(ClientId client, Map<QueueName, StartPoint> starts, boolean knowsSentAhead) {
+        return update(
+                client,
+                starts.keySet().stream().map(SessionParts::nameOf),
+                state -> (knowsSentAhead ? state : state.withoutSentAhead()).withMissing(starts));
     }
 
     void change(ClientId client, List<SessionChange> changes) {
-        if (changes.isEmpty()) {
-            return;
+        if (!changes.isEmpty()) {
+            SessionRow unused = update(
+                    client,
+                    changes.stream().flatMap(change -> SessionParts.namesIn(change).stream()),
+                    state -> state.after(changes));
         }
-        SessionState before = get(client);
-        SessionState after = before.after(changes);
-        put(client, after);
-        // sorted, because revisions must not depend on the order of a hash map
-        after.subscriptions().keySet().stream()
-                .filter(filter -> !before.subscriptions().containsKey(filter))
-                .sorted()
-                .forEach(routes::addStored);
-        before.subscriptions().keySet().stream()
-                .filter(filter -> !after.subscriptions().containsKey(filter))
-                .sorted()
-                .forEach(routes::removeStored);
     }
 
-    /** The subscriptions must be the same as before. */
-    void put(ClientId client, SessionState state) {
-        transaction.put(Table.SESSIONS, Keys.of(client.value()), state);
+    /** @param affected names of the parts that the change needs */
+    private SessionRow update(ClientId client, Stream<String> affected, UnaryOperator<SessionState> change) {
+        SessionRow row = get(client);
+        List<String> names = row.hasParts() ? affected.distinct().toList() : List.of();
+        SessionState before = row.hasParts()
+                ? SessionParts.join(
+                        row.state(),
+                        names.stream()
+                                .map(name -> parts().get(row.parts(), name))
+                                .toList())
+                : row.state();
+        SessionState after = change.apply(before);
+        if (after.equals(before)) {
+            return row;
+        }
+        filtersOnlyIn(after, before).forEach(routes::addStored);
+        filtersOnlyIn(before, after).forEach(routes::removeStored);
+        SessionRow changed;
+        if (row.hasParts()) {
+            changed = putParts(row.parts(), names, after);
+        } else if (needsParts(client, after)) {
+            changed = putParts(++transaction.head.epoch, SessionParts.namesIn(after), after);
+        } else {
+            changed = new SessionRow(after, 0);
+        }
+        put(client, changed);
+        return changed;
+    }
+
+    /** Sorted, because revisions must not depend on the order of a hash map. */
+    private static Stream<TopicFilter> filtersOnlyIn(SessionState state, SessionState other) {
+        return state.subscriptions().keySet().stream()
+                .filter(filter -> !other.subscriptions().containsKey(filter))
+                .sorted();
+    }
+
+    /** The end of a named queue's claim reads its whole definition, which has a limit of its own. */
+    private boolean needsParts(ClientId client, SessionState state) {
+        return transaction.head.uses(Feature.FLEETS)
+                && !QueueIds.isSession(client)
+                && SessionParts.areNeededFor(state.subscriptions().keySet());
+    }
+
+    private SessionRow putParts(long number, List<String> names, SessionState state) {
+        names.forEach(name -> parts().put(number, name, SessionParts.part(state, name)));
+        return new SessionRow(SessionParts.rest(state), number);
+    }
+
+    private void put(ClientId client, SessionRow row) {
+        transaction.put(Table.SESSIONS, Keys.of(client.value()), SessionRow.CODEC.encode(row));
     }
 
     void delete(ClientId client) {
-        get(client).subscriptions().keySet().stream().sorted().forEach(routes::removeStored);
+        SessionRow row = get(client);
+        if (row.hasParts()) {
+            parts().discard(row.parts());
+        }
+        filtersOnlyIn(row.state(), SessionState.EMPTY).forEach(routes::removeStored);
         routes.setClient(client, RouteRow.STORED, false);
         transaction.delete(Table.SESSIONS, Keys.of(client.value()));
+    }
+
+    /** A large clean session has a state before and after it is parked, too: see {@link TransitRows}. */
+    void deleteIfPresent(ClientId client) {
+        if (transaction.has(Table.SESSIONS, Keys.of(client.value()))) {
+            delete(client);
+        }
+    }
+
+    SessionPartRows parts() {
+        return new SessionPartRows(transaction, routes);
     }
 }

@@ -11,7 +11,6 @@ import static org.apache.rocketmq.mqtt.common.internal.Codec.record;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
-import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
@@ -64,8 +63,8 @@ record Table<R>(String name, Codec<R> rows) {
                     Transit.CODEC.optional(),
                     NUMBER));
 
-    /** Client to session state, for persistent and parked sessions. */
-    static final Table<SessionState> SESSIONS = new Table<>("sessions", MetaCodec.STATE);
+    /** Client to {@link SessionRow}, for persistent and parked sessions. Also has the {@link SessionPartRows}. */
+    static final Table<byte[]> SESSIONS = new Table<>("sessions", Codec.BYTES);
 
     /** Time of disconnection and client, for stored sessions without a connection. */
     static final Table<byte[]> IDLE = new Table<>("idle", Codec.BYTES);

@@ -22,7 +22,7 @@ record TransitRows(
         SessionStateRows states,
         SessionRows sessions) {
 
-    Result park(Command.ParkSession command) {
+    Result park(Command.ParkSession command, boolean isFirst, boolean isLast) {
         Claim claim = command.claim();
         ClaimRow row = claims.live(claim);
         if (row == null) {
@@ -32,10 +32,14 @@ record TransitRows(
         }
         ClientId client = claim.client();
         String node = Objects.requireNonNull(row.node());
-        if (row.clean()) {
+        if (row.clean() && isFirst) {
+            states.deleteIfPresent(client);
             states.create(client, SessionState.EMPTY);
         }
         states.change(client, command.last());
+        if (!isLast) {
+            return Result.DONE;
+        }
         Transit parked = new Transit.Parked(node, command.seal(), transaction.nowMillis + command.patienceMillis());
         claims.put(client, row.ended(transaction.nowMillis, row.expirySeconds()).with(parked));
         routes.setClient(client, node, false);
@@ -48,9 +52,10 @@ record TransitRows(
             return new Result.Compared(false);
         }
         ClientId client = command.parked().client();
-        SessionState state = states.get(client);
+        SessionRow stored = states.get(client);
         routes.setClient(client, command.node(), true);
-        if (row.clean()) {
+        // The node has yet to read the parts, and to add its own routes. They stay until the claim ends or is parked.
+        if (row.clean() && !stored.hasParts()) {
             states.delete(client);
         }
         long epoch = ++transaction.head.epoch;
@@ -67,7 +72,8 @@ record TransitRows(
                         row.expirySeconds(),
                         arrived,
                         row.epochOfConnect()));
-        return new Result.Claimed(new Claimed(new Claim(client, epoch), true, state, null, null, 0));
+        return Result.ofClaim(
+                new Claimed(new Claim(client, epoch), true, stored.state(), null, null, 0), stored.parts());
     }
 
     Result abandon(Command.AbandonUnpark command) {

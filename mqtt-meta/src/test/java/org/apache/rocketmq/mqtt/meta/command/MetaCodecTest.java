@@ -126,6 +126,7 @@ final class MetaCodecTest {
                 new Query.ListTimed("t", Timetable.Selection.BEGUN, null, 1),
                 new Query.ListTimed("t", new Timetable.Selection(false, 9, "c", "a/"), "00ff", 500),
                 new Query.Cluster(),
+                new Query.ReadParts(12, "fa/b"),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -163,10 +164,12 @@ final class MetaCodecTest {
                         List.of(new Answer.Member("h:1", "leader", 0), new Answer.Member("h:2", "follower", 5)),
                         List.of(new Answer.Living(node, 17)),
                         Map.of("duty", "n")),
-                new Answer.FoundClient(null, SessionState.EMPTY),
+                new Answer.FoundClient(null, SessionState.EMPTY, 0),
+                new Answer.PartPage(List.of(Payload.of(MetaCodec.STATE.encode(SessionState.EMPTY))), "fa/b"),
                 new Answer.FoundClient(
                         new Answer.Client(new ClientId("c"), 7, true, 0, "n", ClaimRequest.LONGEST),
-                        SessionState.EMPTY),
+                        SessionState.EMPTY,
+                        12),
                 new Answer.ClientPage(List.of(new Answer.Client(new ClientId("c"), 7, true, 99, null, 60)), "c"));
         assertThat(answers).extracting(Object::getClass).contains(Answer.class.getPermittedSubclasses());
 
@@ -272,7 +275,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..31)");
+                .hasMessage("command tag: 99 (expected: 1..32)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -280,11 +283,11 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..10)");
+                .hasMessage("query tag: 77 (expected: 1..11)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..9)");
+                .hasMessage("answer tag: 0 (expected: 1..10)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
-                .hasMessage("result tag: 99 (expected: 1..11)");
+                .hasMessage("result tag: 99 (expected: 1..12)");
     }
 
     @Test

@@ -101,7 +101,8 @@ public final class Samples {
                 new Command.ParkSession(claim(), changes(), seal, 60_000),
                 new Command.UnparkSession(node(), claim(), seal, 7),
                 new Command.AbandonUnpark(node(), client(), 7),
-                new Command.DelayWill(claim(), 30_000));
+                new Command.DelayWill(claim(), 30_000),
+                new Command.ParkStep(new Command.ParkSession(claim(), List.of(), seal, 9_000), true, false));
     }
 
     private Command timed() {
