@@ -8,6 +8,7 @@ import java.util.Map;
 import org.apache.rocketmq.mqtt.bench.faults.CrossGatewayTest;
 import org.apache.rocketmq.mqtt.bench.faults.FaultTest;
 import org.apache.rocketmq.mqtt.bench.faults.StressTest;
+import org.apache.rocketmq.mqtt.bench.fleet.MixedFleetTest;
 import org.apache.rocketmq.mqtt.bench.load.AmqpTest;
 import org.apache.rocketmq.mqtt.bench.load.CompareTest;
 import org.apache.rocketmq.mqtt.bench.load.ConnectTest;
@@ -69,6 +70,7 @@ public final class Bench {
         scenarios.put("stress", new StressTest());
         scenarios.put("cross", new CrossGatewayTest());
         scenarios.put("front", new FrontTest());
+        scenarios.put("mixed-fleet", new MixedFleetTest());
         scenarios.put("differences", new DifferencesTest());
         scenarios.put("servers", new ServersTest(Map.copyOf(scenarios)));
         return scenarios;

@@ -17,6 +17,9 @@ public final class FreePorts {
     private static final int FIRST = 20_000;
     private static final int COUNT = 12_000;
 
+    /** Programs that start together have similar process ids, and must not find the same ports. */
+    private static final int DISTANCE = 251 * STEP;
+
     private FreePorts() {}
 
     /** @param args how many ports, 1 by default */
@@ -27,7 +30,7 @@ public final class FreePorts {
 
     public static List<Integer> find(int wanted) throws IOException {
         List<Integer> free = new ArrayList<>();
-        int offset = (int) (ProcessHandle.current().pid() * 16 % COUNT);
+        int offset = (int) (ProcessHandle.current().pid() * DISTANCE % COUNT);
         for (int i = 0; i < COUNT && free.size() < wanted; i += STEP) {
             int first = FIRST + (offset + i) % COUNT;
             if (areFree(first)) {

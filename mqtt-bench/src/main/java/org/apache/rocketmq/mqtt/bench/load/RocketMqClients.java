@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.bench.load;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Map;
@@ -147,8 +146,6 @@ public final class RocketMqClients implements AutoCloseable {
         }
 
         private void send(Publish message) {
-            ByteBuf payload = Unpooled.buffer(message.payloadBytes(), message.payloadBytes());
-            message.writePayload(payload);
             SendCallback callback = new SendCallback() {
                 @Override
                 public void onSuccess(SendResult result) {
@@ -162,7 +159,7 @@ public final class RocketMqClients implements AutoCloseable {
                 }
             };
             try {
-                producer.send(new Message(topic, payload.array()), queue, callback, TIMEOUT_MILLIS);
+                producer.send(new Message(topic, message.payload()), queue, callback, TIMEOUT_MILLIS);
             } catch (Exception e) {
                 callback.onException(e);
             }

@@ -3,7 +3,10 @@ package org.apache.rocketmq.mqtt.bench.mqtt;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
@@ -60,6 +63,7 @@ public final class Connection extends ByteToMessageDecoder {
     private final Listener events;
     private final Queue<Long> pings = new ArrayDeque<>();
     private volatile @Nullable ChannelHandlerContext context;
+    private @Nullable MobileLink link;
     private String reason = "the server closed the connection";
     private int sendMaximum = MOST_PACKET_IDS;
     private boolean accepted;
@@ -82,6 +86,20 @@ public final class Connection extends ByteToMessageDecoder {
     public static Connection open(MqttServers servers, int index, int node, Connect connect, Listener events) {
         Connection connection = new Connection(servers, connect, events);
         return connection.open(servers.bootstrap(index, node, connection));
+    }
+
+    /** A connection over a link, whose {@link LargePackets} arrive shortened. */
+    static Connection open(
+            MqttServers servers, int index, int node, Connect connect, Listener events, MobileLink link) {
+        Connection connection = new Connection(servers, connect, events);
+        connection.link = link;
+        ChannelHandler handlers = new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel channel) {
+                channel.pipeline().addLast(link, new LargePackets(), connection);
+            }
+        };
+        return connection.open(link.configure(servers.bootstrap(index, node, handlers)));
     }
 
     /** A connection with a small receive buffer, which fills when the client does not read. */
@@ -194,21 +212,12 @@ public final class Connection extends ByteToMessageDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         int begin = in.readerIndex();
-        int length = 0;
-        for (int at = begin + 1; at < in.writerIndex(); at++) {
-            int digit = in.getUnsignedByte(at);
-            length |= (digit & 0x7F) << (7 * (at - begin - 1));
-            if (digit >= 0x80 && at - begin == 4) {
-                throw new IllegalStateException("a remaining length of more than 4 bytes");
-            }
-            if (digit < 0x80) {
-                if (in.writerIndex() - at - 1 >= length) {
-                    int first = in.getUnsignedByte(begin);
-                    in.readerIndex(at + 1 + length);
-                    packet(ctx, first >> 4, first & 0xF, in.slice(at + 1, length));
-                }
-                return;
-            }
+        int length = Frames.readHeader(in);
+        if (length < 0 || in.readableBytes() < length) {
+            in.readerIndex(begin);
+        } else {
+            int first = in.getUnsignedByte(begin);
+            packet(ctx, first >> 4, first & 0xF, in.readSlice(length));
         }
     }
 
@@ -256,7 +265,8 @@ public final class Connection extends ByteToMessageDecoder {
         long period = TimeUnit.SECONDS.toMillis(seconds) * 3 / 4;
         if (period > 0) {
             Runnable next = () -> {
-                if (silent) {
+                boolean downloading = link != null && link.takeProgress(); // the PINGRESP may be behind a large message
+                if (silent && !downloading) {
                     if (!closing && !left) {
                         servers.lost(connect.clientId(), "no PINGRESP for " + period + " ms");
                     }

@@ -133,6 +133,23 @@ final class Frames {
         out.writeByte(left);
     }
 
+    /** Reads a fixed header, and returns its remaining length; -1 if the header is not complete. */
+    static int readHeader(ByteBuf in) {
+        in.skipBytes(1);
+        int length = 0;
+        for (int digits = 0; in.isReadable(); digits++) {
+            int digit = in.readUnsignedByte();
+            length |= (digit & 0x7F) << (7 * digits);
+            if (digit < 0x80) {
+                return length;
+            }
+            if (digits == 3) {
+                throw new IllegalStateException("a remaining length of more than 4 bytes");
+            }
+        }
+        return -1;
+    }
+
     private static int size(String text) {
         return 2 + ByteBufUtil.utf8Bytes(text);
     }

@@ -30,6 +30,7 @@ public final class MqttClient implements SessionClient, Connection.Listener {
     private final int window;
     private final SessionClient.Listener events;
     private final Session session;
+    private @Nullable Supplier<MobileLink> links;
     private int handlingMillis;
     private int closeWaitMillis;
     private boolean wanted;
@@ -83,6 +84,12 @@ public final class MqttClient implements SessionClient, Connection.Listener {
         return this;
     }
 
+    /** Makes each connection over a new link. Only before the first {@link #connect()}. */
+    public MqttClient over(Supplier<MobileLink> newLinks) {
+        links = newLinks;
+        return this;
+    }
+
     private void handle(Runnable acknowledgement) {
         if (withholding) {
             return;
@@ -110,7 +117,9 @@ public final class MqttClient implements SessionClient, Connection.Listener {
 
     private void open() {
         if (wanted && connection == null) {
-            connection = Connection.open(servers, index, node.getAsInt(), connects.get(), this);
+            connection = links == null
+                    ? Connection.open(servers, index, node.getAsInt(), connects.get(), this)
+                    : Connection.open(servers, index, node.getAsInt(), connects.get(), this, links.get());
         }
     }
 
@@ -163,6 +172,16 @@ public final class MqttClient implements SessionClient, Connection.Listener {
             }
         });
         return gone;
+    }
+
+    /** Gives the connection up without closing it, and stays away. */
+    public void abandon() {
+        loop.execute(() -> {
+            wanted = false;
+            if (connection != null) {
+                connection.abandon();
+            }
+        });
     }
 
     /** Ends the current connection, with or without DISCONNECT, and makes another. */

@@ -34,9 +34,6 @@ final class FrontCluster implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final String RULES = "allow subscribe topic=" + StayingDevices.OFFLINE_EVENTS + "\nallow both\n";
 
-    /** With this option, no process writes an archive of classes during the work. */
-    private static final String NO_ARCHIVE = " -Xshare:auto";
-
     /** @param service for the links of fronts, or for requests to the member */
     private record Ports(int mqtt, int pages, int service, int peers) {
         Ports(Iterator<Integer> free) {
@@ -60,8 +57,6 @@ final class FrontCluster implements AutoCloseable {
     /** The process ids of the scripts, by the number of their gateway. */
     private final Map<Integer, Long> running = new TreeMap<>();
 
-    private int starts;
-
     private FrontCluster(Path distribution, Processes processes, int nameServerPort) throws IOException {
         this.distribution = distribution;
         this.processes = processes;
@@ -80,16 +75,14 @@ final class FrontCluster implements AutoCloseable {
                 Files.writeString(processes.home().resolve("acl.conf"), RULES).toString());
         common.put("MQTT_FRONT_SECRET", "front-of-this-run-only");
         common.put("MQTT_MAX_PENDING_CONNECTS_PER_ADDRESS", "0"); // all clients have the same address
-        common.put("MQTT_JAVA_OPTS", "-Xms256m -Xmx1g" + NO_ARCHIVE);
+        common.put("MQTT_JAVA_OPTS", "-Xms256m -Xmx1g" + Processes.NO_ARCHIVE);
     }
 
     /** Returns when the front listens. No gateway runs yet. */
     static FrontCluster start(Options options, List<String> brokerSettings, boolean moveAfterEachPacket)
             throws IOException, UsageException {
         Path distribution = options.folder("distribution");
-        RocketMqRelease rocketMq = RocketMqRelease.in(
-                options.givenFolder("rocketmq").orElse(distribution.resolve("lib-embedded")),
-                distribution.resolve("conf/logback-embedded.xml"));
+        RocketMqRelease rocketMq = RocketMqRelease.of(options);
         Processes processes = new Processes(options.folder("work"), "front");
         try {
             FrontCluster cluster = new FrontCluster(
@@ -141,20 +134,8 @@ final class FrontCluster implements AutoCloseable {
         Wait.until("the front has gateway " + number, () -> ofFront("mqtt_front_gateways") == running.size());
     }
 
-    /** Its logs are in the folder that stays when the processes end. */
     private long launch(String name, String role, String script, Map<String, String> variables) throws IOException {
-        Path home = processes.home().resolve(name);
-        if (Files.notExists(home)) {
-            Files.createSymbolicLink(
-                    Files.createDirectory(home).resolve("logs"),
-                    Files.createDirectory(processes.logs().resolve(name)));
-        }
-        Path ready = home.resolve("run/" + role + ".ready");
-        Files.deleteIfExists(ready);
-        variables.put("MQTT_HOME", home.toString());
-        List<String> command = List.of(distribution.resolve("bin/" + script).toString(), "start", "--foreground");
-        starts++;
-        return processes.start(starts + "-" + name, command, variables, () -> Files.exists(ready));
+        return processes.startScript(name, role, distribution.resolve("bin/" + script), variables);
     }
 
     /** Sends SIGTERM, and returns when the gateway has ended. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -22,6 +23,9 @@ import org.apache.rocketmq.mqtt.bench.load.Pacer;
 final class Processes implements AutoCloseable {
     static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    /** With this option of the JVM, no script writes an archive of classes during the work. */
+    static final String NO_ARCHIVE = " -Xshare:auto";
 
     private static final int START_SECONDS = 120;
     private static final int STOP_SECONDS = 60;
@@ -72,6 +76,25 @@ final class Processes implements AutoCloseable {
             throw new IOException(name + " did not start: see " + output(name));
         }
         return process.pid();
+    }
+
+    /** Starts a script of a distribution with a home folder of this name. Its logs stay when the processes end. */
+    long startScript(String name, String role, Path script, Map<String, String> variables) throws IOException {
+        Path own = home.resolve(name);
+        if (Files.notExists(own)) {
+            Files.createSymbolicLink(
+                    Files.createDirectory(own).resolve("logs"), Files.createDirectory(logs().resolve(name)));
+        }
+        Path ready = own.resolve("run/" + role + ".ready");
+        Files.deleteIfExists(ready);
+        Map<String, String> all = new HashMap<>(variables);
+        all.put("MQTT_HOME", own.toString());
+        List<String> command = List.of(script.toString(), "start", "--foreground");
+        return start(newestFirst.size() + "-" + name, command, all, () -> Files.exists(ready));
+    }
+
+    boolean areAllAlive() {
+        return newestFirst.stream().allMatch(Process::isAlive);
     }
 
     boolean hasPrinted(String name, String text) {

@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.faults.FreePorts;
+import org.apache.rocketmq.mqtt.bench.load.Options;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 
 /**
@@ -27,6 +28,14 @@ record RocketMqRelease(String version, Path libraries, Path logging) implements 
     private static final String BROKER_JVM = "-Xms1g -Xmx1g -XX:+UseG1GC -XX:G1HeapRegionSize=16m"
             + " -XX:G1ReservePercent=25 -XX:InitiatingHeapOccupancyPercent=30 -XX:SoftRefLRUPolicyMSPerMB=0"
             + " -XX:-OmitStackTraceInFastThrow -XX:+AlwaysPreTouch -XX:MaxDirectMemorySize=15g";
+
+    /** The release in --rocketmq, or else the libraries of the distribution. */
+    static RocketMqRelease of(Options options) throws IOException, UsageException {
+        Path distribution = options.folder("distribution");
+        return in(
+                options.givenFolder("rocketmq").orElse(distribution.resolve("lib-embedded")),
+                distribution.resolve("conf/logback-embedded.xml"));
+    }
 
     static RocketMqRelease in(Path libraries, Path logging) throws IOException, UsageException {
         try (Stream<Path> files = Files.isDirectory(libraries) ? Files.list(libraries) : Stream.empty()) {

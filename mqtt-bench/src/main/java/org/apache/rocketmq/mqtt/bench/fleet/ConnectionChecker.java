@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.fleet;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.bench.load.Report;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+
+/**
+ * Checks that only a device ends its connection, and that each connection's will is published once and in time if its link broke,
+ * and otherwise never. Safe for any thread; it keeps an entry for each attempt to connect.
+ */
+final class ConnectionChecker {
+    static final String DISCONNECTED = "healthy devices disconnected or refused";
+    static final String FORBIDDEN_WILL = "wills of devices that are connected or sent DISCONNECT";
+    static final String REPEATED_WILL = "wills published twice";
+    static final String MISSING_WILL = "wills missing or late";
+
+    /** For the server's timers and the way to the backend. */
+    private static final int MARGIN_SECONDS = 30;
+
+    private enum State {
+        HEALTHY,
+        LEAVING,
+        BROKEN,
+        /** The server has ended it, which is a finding with or without a will. */
+        FAILED
+    }
+
+    /** One attempt to connect. */
+    static final class Attempt {
+        final Stamp will;
+        private final String device;
+        private State state = State.HEALTHY;
+        private boolean published;
+
+        private Attempt(String device, Stamp will) {
+            this.device = device;
+            this.will = will;
+        }
+
+        @Override
+        public String toString() {
+            return "connection " + will.sequence();
+        }
+    }
+
+    private final int run;
+    private final History history;
+    private final boolean willAtTakeover;
+    private final List<Attempt> attempts = new ArrayList<>();
+    private final Map<Attempt, Long> deadlines = new LinkedHashMap<>();
+
+    /** @param willAtTakeover whether the server publishes the will of a persistent session that is taken over */
+    ConnectionChecker(int run, History history, boolean willAtTakeover) {
+        this.run = run;
+        this.history = history;
+        this.willAtTakeover = willAtTakeover;
+    }
+
+    static boolean isWill(Stamp stamp) {
+        return stamp.flow() < 0;
+    }
+
+    synchronized Attempt attempt(String device) {
+        Attempt attempt = new Attempt(device, new Stamp(run, -1, attempts.size(), 0));
+        attempts.add(attempt);
+        return attempt;
+    }
+
+    /** The device sends DISCONNECT [MQTT-3.1.2-10]. */
+    synchronized void leaving(Attempt attempt) {
+        attempt.state = State.LEAVING;
+    }
+
+    /** The link breaks, so the keep-alive will expire [MQTT-3.1.2-8, MQTT-3.1.2-24]. */
+    synchronized void broken(Attempt attempt, int keepAliveSeconds, long nowNanos) {
+        attempt.state = State.BROKEN;
+        deadlines.put(attempt, nowNanos + TimeUnit.SECONDS.toNanos(keepAliveSeconds * 3L / 2 + MARGIN_SECONDS));
+    }
+
+    /** The device has a new connection in place of this broken one. */
+    synchronized void replaced(Attempt attempt) {
+        if (!willAtTakeover) {
+            deadlines.remove(attempt);
+        }
+    }
+
+    synchronized void ended(Attempt attempt, String reason) {
+        if (attempt.state == State.HEALTHY) {
+            attempt.state = State.FAILED;
+            history.finding(attempt.device, DISCONNECTED, attempt + ": " + reason);
+        } else {
+            history.event(attempt.device, attempt + " ended: " + reason);
+        }
+    }
+
+    synchronized void willArrived(Stamp will) {
+        Attempt attempt = attempts.get((int) will.sequence());
+        history.event(attempt.device, "will of " + attempt);
+        if (attempt.published) {
+            history.finding(attempt.device, REPEATED_WILL, attempt.toString());
+        } else if (attempt.state == State.HEALTHY || attempt.state == State.LEAVING) {
+            history.finding(attempt.device, FORBIDDEN_WILL, attempt.toString());
+        }
+        attempt.published = true;
+        deadlines.remove(attempt);
+    }
+
+    synchronized void checkDeadlines(long nowNanos) {
+        deadlines.forEach((attempt, deadline) -> {
+            if (nowNanos - deadline > 0) {
+                history.finding(attempt.device, MISSING_WILL, attempt.toString());
+            }
+        });
+        deadlines.values().removeIf(deadline -> nowNanos - deadline > 0);
+    }
+
+    synchronized int dueWills() {
+        return deadlines.size();
+    }
+
+    synchronized void describe(Report report) {
+        report.put("fleet", "connections", attempts.size());
+        report.put(
+                "fleet",
+                "broken_links",
+                attempts.stream().filter(one -> one.state == State.BROKEN).count());
+        report.put(
+                "fleet", "wills", attempts.stream().filter(one -> one.published).count());
+    }
+}

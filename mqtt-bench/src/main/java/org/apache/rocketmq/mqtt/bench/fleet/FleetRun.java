@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.fleet;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.bench.load.Options;
+import org.apache.rocketmq.mqtt.bench.load.Pacer;
+import org.apache.rocketmq.mqtt.bench.load.Report;
+import org.apache.rocketmq.mqtt.bench.servers.FleetServers;
+
+/** The phases of one run: connect, work with a roll-out, and drain. Belongs to the thread of the scenario. */
+final class FleetRun {
+    private static final int SAMPLE_SECONDS = 10;
+
+    /** In a shorter run, the roll-out and the first messages of many devices are in the second half. */
+    private static final int MINUTES_TO_JUDGE_HEAP = 15;
+
+    private final Options options;
+    private final FleetServers servers;
+    private final Fleet fleet;
+    private final Checks checks;
+    private final Path out;
+    private final Timeline timeline;
+    private double nextSample;
+
+    FleetRun(Options options, FleetServers servers, Fleet fleet, Checks checks, Path out) {
+        this.options = options;
+        this.servers = servers;
+        this.fleet = fleet;
+        this.checks = checks;
+        this.out = out;
+        timeline = new Timeline(servers, checks.times());
+    }
+
+    void run(Report report) {
+        boolean drained = false;
+        try {
+            if (!awaitZero("connect", fleet::unsubscribed)) {
+                throw new IOException(fleet.unsubscribed() + " devices could not subscribe");
+            }
+            work(report);
+            drain(report);
+            drained = true;
+            saveMetrics();
+        } catch (IOException e) {
+            report.fault("the run ended early: " + e.getMessage());
+        }
+        checks.describe(report, drained);
+    }
+
+    private void work(Report report) throws IOException {
+        double begin = timeline.seconds();
+        double length = options.number("minutes") * 60.0;
+        Duration ofServers = servers.processorTime();
+        Duration own = ownProcessorTime();
+        runUntil("work", begin + length / 6);
+        fleet.rollOut();
+        runUntil("work", begin + length);
+        report.put(
+                "cpu_percent_of_one_core",
+                "servers",
+                servers.processorTime().minus(ofServers).toMillis() / length / 10);
+        report.put(
+                "cpu_percent_of_one_core",
+                "load_program",
+                ownProcessorTime().minus(own).toMillis() / length / 10);
+        if (servers.areGateways() && options.number("minutes") >= MINUTES_TO_JUDGE_HEAP) {
+            timeline.judgeHeap(begin + length / 2, begin + length, report);
+        } else {
+            report.note(
+                    "the heap is judged only for gateways, in runs of " + MINUTES_TO_JUDGE_HEAP + " minutes or more");
+        }
+    }
+
+    private static Duration ownProcessorTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    private void drain(Report report) throws IOException {
+        fleet.finish();
+        if (awaitZero(
+                "drain",
+                () -> fleet.away()
+                        + checks.messages().outstanding()
+                        + checks.connections().dueWills())) {
+            runUntil("drain", timeline.seconds() + 5); // repeats may follow the last connection
+        }
+        report.faultIf(fleet.away(), "devices could not connect at the end");
+        report.faultIf(checks.connections().dueWills(), "wills still due at the end");
+    }
+
+    private void saveMetrics() throws IOException {
+        if (servers.areGateways()) {
+            for (FleetServers.Node node : servers.nodes()) {
+                List<String> lines = new ArrayList<>();
+                node.figures().page().values().forEach((name, value) -> lines.add(name + " " + value));
+                Files.write(out.resolve(node.name() + ".metrics"), lines);
+            }
+        }
+    }
+
+    private void runUntil(String phase, double seconds) throws IOException {
+        while (timeline.seconds() < seconds) {
+            step(phase);
+        }
+    }
+
+    /** @return false if the number has not fallen for the time of --quiet */
+    private boolean awaitZero(String phase, LongSupplier remaining) throws IOException {
+        long least = Long.MAX_VALUE;
+        double progress = timeline.seconds();
+        for (long left = remaining.getAsLong(); left > 0; left = remaining.getAsLong()) {
+            if (left < least) {
+                least = left;
+                progress = timeline.seconds();
+            } else if (timeline.seconds() - progress > options.number("quiet")) {
+                return false;
+            }
+            step(phase + " left=" + left);
+        }
+        return true;
+    }
+
+    private void step(String phase) throws IOException {
+        checks.connections().checkDeadlines(System.nanoTime());
+        double now = timeline.seconds();
+        if (now >= nextSample) {
+            nextSample = now + SAMPLE_SECONDS;
+            int findings = checks.history().findings().values().stream().reduce(0, Integer::sum);
+            System.err.println(Math.round(now) + " s " + phase + " " + fleet.status() + " findings=" + findings
+                    + timeline.sample());
+            Files.writeString(out.resolve("fleet.svg"), timeline.svg());
+        }
+        Pacer.sleep(1);
+        servers.requireAlive();
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.fleet;
+
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.rocketmq.mqtt.bench.faults.Wait;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttClient;
+import org.apache.rocketmq.mqtt.bench.mqtt.MqttServers;
+import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
+import org.apache.rocketmq.mqtt.bench.mqtt.SessionClient;
+
+/** A backend service that is an MQTT client. Any thread may send. */
+final class MqttBackend implements SessionClient.Listener {
+    private static final String ID = MessageChecker.BACKEND;
+    private static final int WINDOW = 64;
+    private static final int QOS = 2;
+
+    private final Checks checks;
+    private final MqttClient client;
+    private final Queue<Publish> waiting = new ConcurrentLinkedQueue<>();
+    private final Set<String> ungranted = ConcurrentHashMap.newKeySet();
+
+    MqttBackend(MqttServers servers, Checks checks) {
+        this.checks = checks;
+        client = new MqttClient(servers, 0, () -> 0, () -> servers.connect(ID, 60, false), WINDOW, this);
+    }
+
+    /** Returns when it gets the reports and wills of these devices. */
+    void start(List<DeviceType> types) throws IOException {
+        for (DeviceType type : types) {
+            ungranted.add(type.topic("+", Device.REPORTS));
+            ungranted.add(type.topic("+", Device.WILLS));
+        }
+        ungranted.forEach(filter -> client.subscribe(filter, QOS));
+        client.connect();
+        Wait.until("the backend has subscribed", ungranted::isEmpty);
+    }
+
+    void send(Publish message) {
+        waiting.add(message);
+        sendWaiting();
+    }
+
+    private void sendWaiting() {
+        client.publish(waiting::poll, WINDOW);
+    }
+
+    @Override
+    public void connected(boolean sessionPresent) {
+        sendWaiting();
+    }
+
+    @Override
+    public void subscribed(String filter, int granted) {
+        if (granted != QOS) {
+            checks.history().finding(ID, Checks.REFUSED, filter + ": code " + granted);
+        }
+        ungranted.remove(filter);
+    }
+
+    @Override
+    public void acknowledged(Publish message) {
+        checks.messages().acknowledged(message);
+        sendWaiting();
+    }
+
+    @Override
+    public void withdrawn(Publish message, String reason) {
+        checks.history().finding(ID, Checks.REFUSED, message.topic() + ": " + reason);
+        sendWaiting();
+    }
+
+    @Override
+    public void received(int packetId, int qos, boolean dup, boolean retained, ByteBuf payload) {
+        checks.arrivedAtBackend(payload, qos, dup);
+    }
+
+    @Override
+    public void disconnected(String reason) {
+        checks.history().finding(ID, ConnectionChecker.DISCONNECTED, reason);
+    }
+
+    @Override
+    public void violated(String how) {
+        checks.history().finding(ID, Checks.VIOLATED, how);
+    }
+}

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.bench.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.bench.load.Report;
+import org.apache.rocketmq.mqtt.bench.mqtt.Publish;
+import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
+import org.junit.jupiter.api.Test;
+
+/** Each kind of fault fails the run, and what MQTT allows does not. */
+final class ChecksTest {
+    private static final String CAR = "car-1";
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final List<String> console = new ArrayList<>();
+    private final History history = new History(new PrintWriter(new StringWriter()), console::add);
+    private final Checks checks = Checks.of(7, history, true);
+    private final MessageChecker messages = checks.messages();
+    private final ConnectionChecker connections = checks.connections();
+    private final Report report = new Report("test");
+
+    private int flow(int qos) {
+        int flow = messages.addFlow(CAR, "car/1/cmd", qos);
+        messages.expect(CAR, flow);
+        return flow;
+    }
+
+    private Stamp stored(int flow) {
+        Publish message = messages.next(flow, Stamp.BYTES, false);
+        messages.acknowledged(message);
+        return message.stamp();
+    }
+
+    private List<String> faults() {
+        checks.times().rolloutBegins(0);
+        checks.times().record(0, 1);
+        checks.describe(report, true);
+        return report.faults();
+    }
+
+    @Test
+    void acceptsCorrectServer() {
+        int flow = flow(1);
+        messages.arrived(CAR, stored(flow), 1, false);
+        messages.arrived(CAR, stored(flow), 1, false);
+        var broken = connections.attempt(CAR);
+        connections.broken(broken, 60, 0);
+        connections.ended(broken, "left open");
+        connections.willArrived(broken.will);
+        var next = connections.attempt(CAR);
+        connections.leaving(next);
+        connections.ended(next, "closed");
+        connections.checkDeadlines(1_000 * SECOND);
+        assertThat(messages.outstanding()).isZero();
+        assertThat(faults()).isEmpty();
+    }
+
+    @Test
+    void findsLostAndUnacknowledgedMessages() {
+        stored(flow(1));
+        messages.next(flow(1), Stamp.BYTES, false);
+        assertThat(messages.outstanding()).isEqualTo(2);
+        assertThat(faults()).contains("1 " + MessageChecker.LOST, "1 " + MessageChecker.UNACKNOWLEDGED);
+    }
+
+    @Test
+    void printsWrongOrderAtOnceWithTheEventsOfTheDevice() {
+        int flow = flow(1);
+        Stamp first = stored(flow);
+        messages.arrived(CAR, stored(flow), 1, false);
+        assertThat(console).singleElement().asString().contains("stored car/1/cmd #0", "#1 (expected: #0)");
+        messages.arrived(CAR, first, 1, false);
+        assertThat(faults()).contains("1 " + MessageChecker.GAP).doesNotContain("1 " + MessageChecker.LOST);
+    }
+
+    @Test
+    void allowsOneRepeatForEachLostAcknowledgement() {
+        Stamp message = stored(flow(1));
+        messages.arrived(CAR, message, 1, false);
+        messages.allowRepeat(CAR, message);
+        messages.arrived(CAR, message, 1, true);
+        assertThat(history.findings()).isEmpty();
+        messages.arrived(CAR, message, 1, true);
+        assertThat(faults()).containsExactly("1 " + MessageChecker.REPEATED);
+    }
+
+    @Test
+    void allowsNoRepeatAtQos2() {
+        Stamp message = stored(flow(2));
+        messages.arrived(CAR, message, 2, false);
+        messages.allowRepeat(CAR, message);
+        messages.arrived(CAR, message, 2, true);
+        assertThat(faults()).contains("1 " + MessageChecker.REPEATED);
+    }
+
+    @Test
+    void findsMessageOfAnotherDevice() {
+        messages.arrived("car-3", stored(flow(1)), 1, false);
+        assertThat(faults()).contains("1 " + MessageChecker.FOREIGN);
+    }
+
+    @Test
+    void findsDamagedPayloads() {
+        Rollout rollout = new Rollout(checks, 1_000, 2);
+        Publish image = rollout.newImage(Rollout.PUSHED);
+        rollout.arrived(CAR, image.stamp(), Unpooled.wrappedBuffer(image.payload(), 0, 100));
+        checks.arrivedAtBackend(Unpooled.EMPTY_BUFFER, 1, false);
+        assertThat(faults()).contains("2 " + Checks.DAMAGED);
+    }
+
+    @Test
+    void findsDisconnectOfHealthyDevice() {
+        connections.ended(connections.attempt(CAR), "closed");
+        assertThat(faults()).containsExactly("1 " + ConnectionChecker.DISCONNECTED);
+    }
+
+    @Test
+    void findsForbiddenAndRepeatedWills() {
+        connections.willArrived(connections.attempt(CAR).will);
+        var left = connections.attempt(CAR);
+        connections.leaving(left);
+        connections.willArrived(left.will);
+        var broken = connections.attempt(CAR);
+        connections.broken(broken, 60, 0);
+        connections.willArrived(broken.will);
+        connections.willArrived(broken.will);
+        assertThat(faults())
+                .containsExactly("2 " + ConnectionChecker.FORBIDDEN_WILL, "1 " + ConnectionChecker.REPEATED_WILL);
+    }
+
+    @Test
+    void findsMissingWillAlsoAfterTakeover() {
+        var broken = connections.attempt(CAR);
+        connections.broken(broken, 60, 0);
+        connections.replaced(broken);
+        connections.checkDeadlines(120 * SECOND);
+        assertThat(history.findings()).isEmpty();
+        connections.checkDeadlines(121 * SECOND);
+        assertThat(faults()).containsExactly("1 " + ConnectionChecker.MISSING_WILL);
+    }
+
+    @Test
+    void judgesCommandsThatWereSentDuringTheRollout() {
+        CommandTimes times = checks.times();
+        times.rolloutBegins(10 * SECOND);
+        times.rolloutEnds(20 * SECOND);
+        times.record(0, 9 * SECOND);
+        times.record(19 * SECOND, 21 * SECOND);
+        times.record(21 * SECOND, 30 * SECOND);
+        times.describe(report);
+        assertThat(report.faults()).containsExactly("p99 of commands during the roll-out: 2000 ms (expected: < 100)");
+    }
+
+    @Test
+    void findsGrowingHeapButIgnoresOnePeak() {
+        HeapGrowth.describe("level", List.of(90., 91., 90., 92., 90., 91., 90., 120., 91.), report);
+        HeapGrowth.describe("leak", List.of(90., 91., 92., 93., 94., 95., 96., 97., 98.), report);
+        assertThat(report.faults()).containsExactly("leak grew from 91 to 97 MB in the second half");
+    }
+
+    @Test
+    void failsWithoutMeasurements() {
+        HeapGrowth.describe("heap", List.of(90.), report);
+        checks.times().describe(report);
+        assertThat(report.faults())
+                .containsExactly(
+                        "heap: 1 samples in the second half (expected: >= 6)",
+                        "no command was measured during the roll-out");
+    }
+}
