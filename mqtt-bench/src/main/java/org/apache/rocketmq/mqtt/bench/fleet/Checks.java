@@ -6,18 +6,30 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/** All checkers of one run. Safe for any thread. */
-record Checks(int run, History history, MessageChecker messages, ConnectionChecker connections, CommandTimes times) {
+/**
+ * All checkers of one run. Safe for any thread.
+ *
+ * @param receiveMaximum what devices of MQTT 5.0 ask for and check
+ */
+record Checks(
+        int run,
+        int receiveMaximum,
+        History history,
+        MessageChecker messages,
+        ConnectionChecker connections,
+        CommandTimes times) {
     static final String DAMAGED = "messages with a wrong payload";
     static final String REFUSED = "messages or subscriptions refused";
     static final String VIOLATED = "violations of the protocol";
 
-    static Checks of(int run, History history, boolean willAtTakeover) {
+    /** mosquitto 2.0.11 exceeds a small Receive Maximum after a reconnect, and drops the will at a takeover. */
+    static Checks of(int run, History history, boolean gateway) {
         return new Checks(
                 run,
+                gateway ? 20 : 1_000,
                 history,
                 new MessageChecker(run, history),
-                new ConnectionChecker(run, history, willAtTakeover),
+                new ConnectionChecker(run, history, gateway),
                 new CommandTimes());
     }
 

@@ -27,7 +27,6 @@ final class Device implements SessionClient.Listener {
 
     private static final int KEEP_ALIVE_SECONDS = 60;
     private static final int WINDOW = 10;
-    private static final int RECEIVE_MAXIMUM = 20;
 
     final DeviceType type;
     final String id;
@@ -78,7 +77,7 @@ final class Device implements SessionClient.Listener {
         attempt = checks.connections().attempt(id);
         Publish will = new Publish(type.topic(id, WILLS), 1, false, attempt.will, Stamp.BYTES);
         Connect plain = new Connect(id, "", "", KEEP_ALIVE_SECONDS, type == DeviceType.PLUG, will);
-        Connect connect = mqtt5 ? plain.mqtt5(RECEIVE_MAXIMUM) : plain;
+        Connect connect = mqtt5 ? plain.mqtt5(checks.receiveMaximum()) : plain;
         event(attempt + " to server " + (node + 1) + " with MQTT " + connect.version()
                 + (bytesPerSecond > 0 ? " at " + bytesPerSecond + " B/s" : ""));
         return connect;
