@@ -2,10 +2,13 @@
 package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 
 /**
  * One light queue on one broker, read once for all subscribers of this node. Safe for any thread; no method blocks.
@@ -48,6 +51,17 @@ public interface SharedQueue {
 
     /** Reads at most {@code max} messages from the broker, for a subscriber that is behind the window. */
     CompletionStage<Slice> fetch(long offset, int max);
+
+    /**
+     * Passes entries from an offset on that have only unwanted messages, if that costs less than to {@link #fetch} them.
+     * It may stop at any entry, and stops before {@code end} and before deleted entries.
+     */
+    default CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+        return CompletableFuture.completedStage(Skipped.NOTHING);
+    }
+
+    /** A subscriber drops the messages that it reads. The window should leave out a backlog, so that it can {@link #skip}. */
+    default void expectSkips() {}
 
     /**
      * Consecutive messages of a queue.

@@ -12,10 +12,12 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -63,6 +65,36 @@ public abstract class ResumptionContract extends StoreContract {
         QueueFollower reader = resume(subject.queues().queueOf(filter), from);
         publish(root + "/a", "first");
         eventually().until(() -> reader.count() == 1);
+    }
+
+    @Test
+    void skipsNoWantedMessage() {
+        QueueFollower reader = subscribe(root + "/a");
+        for (int qos : List.of(0, 0, 0, 1, 0)) {
+            join(subject.store()
+                    .append(new Message(new TopicName(root + "/a"), Payload.EMPTY, Qos.of(qos), false, null)));
+        }
+        eventually().until(() -> reader.count() == 5);
+        List<StoredMessage> stored = reader.messages();
+        long first = stored.get(0).offset();
+
+        for (int returnsAt = 0; returnsAt < stored.size(); returnsAt++) {
+            Unwanted unwanted = new Unwanted(
+                    stored.get(returnsAt).commitLogOffset(),
+                    Long.MAX_VALUE,
+                    Qos.AT_LEAST_ONCE,
+                    System.currentTimeMillis(),
+                    0);
+            Skipped skipped = join(reader.queue().skip(first, stored.get(4).offset() + 1, unwanted));
+
+            StoredMessage wanted = stored.get(Math.min(returnsAt, 3));
+            assertThat(first + skipped.entries()).isLessThanOrEqualTo(wanted.offset());
+            assertThat(skipped.lastPosition()).isLessThan(wanted.commitLogOffset());
+            assertThat(skipped.missed())
+                    .isEqualTo(stored.stream()
+                            .filter(each -> each.offset() < first + skipped.entries())
+                            .count());
+        }
     }
 
     @Test

@@ -3,17 +3,21 @@ package org.apache.rocketmq.mqtt.common.port;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ public final class InMemoryQueue implements SharedQueue {
     private int failures;
     private int fetches;
     private int looks;
+    private CompletionStage<?> skipsWaitFor = CompletableFuture.completedStage(null);
 
     InMemoryQueue(QueueName name, String broker, int windowSize, Runnable onAnnounced) {
         this.onAnnounced = onAnnounced;
@@ -178,6 +183,31 @@ public final class InMemoryQueue implements SharedQueue {
         int from = (int) Math.min(offset, log.size());
         int to = Math.min(from + max, log.size());
         return CompletableFuture.completedStage(new Slice(log.subList(from, to), to));
+    }
+
+    /** Lets {@link #skip} answer when the stage completes. */
+    public synchronized void delaySkips(CompletionStage<?> until) {
+        skipsWaitFor = until;
+    }
+
+    @Override
+    public synchronized CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+        if (failures > 0) {
+            return fail();
+        }
+        Skipped skipped = log.stream()
+                .limit(offset < firstKept ? 0 : end)
+                .skip(offset)
+                .map(entry -> unwanted.skip(1, lifetimesOf(entry), entry.commitLogOffset(), entry.storedAtMillis()))
+                .takeWhile(Objects::nonNull)
+                .reduce(Skipped.NOTHING, Skipped::plus);
+        return skipsWaitFor.thenApply(due -> skipped);
+    }
+
+    private static Lifetimes lifetimesOf(StoredMessage entry) {
+        return (entry.isDeliverable() ? Stream.of(entry) : entry.parts().stream())
+                .map(each -> Lifetimes.of(each.message()))
+                .reduce(Lifetimes.NO_MESSAGES, Lifetimes::plus);
     }
 
     private <T> CompletionStage<T> fail() {

@@ -82,6 +82,15 @@ public final class Absence {
         return end.at(broker);
     }
 
+    /** It {@linkplain #mayInclude may include} the messages before this log position, up to {@link #latestMillis}. */
+    long latestEnd(String broker) {
+        return latestEnd.at(broker);
+    }
+
+    long latestMillis(String broker) {
+        return end.at(broker) == StartPoint.UNKNOWN ? endMillis : Long.MAX_VALUE;
+    }
+
     private void complete(StartPoint now) {
         Map<String, Long> positions = new HashMap<>(latestEnd.marks());
         positions.replaceAll((broker, position) -> position == StartPoint.UNKNOWN ? now.at(broker) : position);

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +57,14 @@ final class Cursor {
     /** Whether the entry of the next message has further ones. */
     private boolean hasFurtherParts;
 
+    /** Whether some messages of the entry at the offset are passed. */
+    private boolean isInEntry;
+
     private @Nullable FetchedMessages slice;
     private boolean hasOffset;
     private boolean behind;
     private boolean requesting;
+    private boolean skipping;
 
     private int lastMessageSize = INITIAL_MESSAGE_SIZE;
     private Duration retryDelay;
@@ -208,6 +214,7 @@ final class Cursor {
 
     private void pass(long position, boolean staysInEntry) {
         offset += staysInEntry ? 0 : 1;
+        isInEntry = staysInEntry;
         sentUpTo = position + 1;
         sentUpToOffset = offset;
         seenNext = -1;
@@ -330,6 +337,41 @@ final class Cursor {
         request(() -> queue.fetch(offset, count), this::fetched, State.LOCATED);
     }
 
+    /** See {@link SharedQueue#expectSkips}. */
+    void expectSkips() {
+        queue.expectSkips();
+    }
+
+    /** Whether a {@link #skip} is running. It may take many requests, and ends when one of them fails. */
+    boolean isSkipping() {
+        return skipping;
+    }
+
+    /** Only whole entries can be skipped. */
+    boolean canSkip() {
+        return !isInEntry;
+    }
+
+    /**
+     * Instead of a fetch, lets the store pass the next entries if they are unwanted.
+     *
+     * @param onSkipped called before the cursor moves
+     */
+    void skip(Unwanted unwanted, Consumer<Skipped> onSkipped) {
+        skipping = true;
+        Consumer<Skipped> move = skipped -> {
+            skipping = false;
+            onSkipped.accept(skipped);
+            if (skipped.entries() > 0) {
+                offset += skipped.entries() - 1;
+                pass(skipped.lastPosition(), false);
+                listener.onMoved();
+            }
+            continueAt(offset);
+        };
+        request(() -> queue.skip(offset, queue.window().first(), unwanted), move, State.LOCATED);
+    }
+
     private void fetched(Slice found) {
         if (found.next() <= offset) {
             retryLater(State.LOCATED, new IllegalStateException("nothing at or behind offset " + offset));
@@ -375,6 +417,7 @@ final class Cursor {
                 retryDelay.toMillis(),
                 fault);
         context.meters.readRetries.increment();
+        skipping = false;
         retry = context.schedule(retryDelay, () -> {
             if (state == State.READING) {
                 state = retryState;

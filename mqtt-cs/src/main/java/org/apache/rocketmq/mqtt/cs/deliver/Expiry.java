@@ -15,7 +15,7 @@ public final class Expiry {
     private static final long LEAST_MILLIS = 2_000;
 
     /** A message is late if it expired longer ago, for example during an outage of the broker. */
-    private static final long MOST_OVERDUE_MILLIS = 5_000;
+    static final long MOST_OVERDUE_MILLIS = 5_000;
 
     private Expiry() {}
 

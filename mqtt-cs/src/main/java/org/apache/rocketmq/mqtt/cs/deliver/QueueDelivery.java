@@ -38,6 +38,9 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     private @Nullable OmissionReporter omissions;
 
+    /** Null unless messages were dropped since the last one that was sent. */
+    private @Nullable BacklogSkipper skipper;
+
     /** The queue cannot be read, and the others do not wait for it. */
     private boolean isUnreadable;
 
@@ -146,7 +149,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** The other queues stop waiting for this one until it has a message. Returns false if it has one, or expects none. */
     boolean giveUpWaiting() {
-        boolean awaitsItsTurn = peek() != null || (cursor != null && cursor.needsFetch());
+        boolean awaitsItsTurn = peek() != null || (cursor != null && (cursor.needsFetch() || cursor.isSkipping()));
         boolean isStuck = !awaitsItsTurn && nextPosition() != Cursor.NONE;
         isUnreadable |= isStuck;
         return isStuck;
@@ -184,6 +187,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     boolean fetch() {
         if (cursor == null || !cursor.stillNeedsFetch()) {
             return false;
+        }
+        if (skipper != null && skipper.isDue()) {
+            skipper.skip(subscription.unwanted(broker), merge::advanced);
+            return true;
         }
         int room = subscription.granted == Qos.AT_MOST_ONCE ? Integer.MAX_VALUE : window.room();
         if (room > 0) {
@@ -241,6 +248,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             context.meters.early.increment();
         }
         source.advance(next);
+        skipper = null;
         subscription.deliveredLive(next.message());
         for (QueueSubscription other : others) {
             other.deliveredLive(next.message());
@@ -300,6 +308,10 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         }
         boolean unused = message.attempts() > 0 && copies().isAcknowledged(message); // the copy has been read
         source.advance(message);
+        if (subscription.isOrdered && BacklogSkipper.covers(why)) {
+            skipper = skipper == null ? new BacklogSkipper(context, source, queue(), broker) : skipper;
+            skipper.dropped();
+        }
         if (why != Omission.STORED_WHILE_AWAY && why != Omission.AWAY_AT_QOS_0) {
             context.writer.progressed(this);
         }

@@ -86,6 +86,11 @@ final class QueueMerge extends MessageSource {
         sources.ready(this);
     }
 
+    /** A queue has skipped messages, so the others do not wait for it in vain. */
+    void advanced() {
+        hasAdvanced = true;
+    }
+
     /** The subscriptions have changed, and with them the QoS of messages. */
     void qosChanged() {
         isQosChanged = true;

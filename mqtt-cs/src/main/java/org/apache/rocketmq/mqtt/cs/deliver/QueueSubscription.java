@@ -17,6 +17,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -115,6 +116,16 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         }
         context.meters.missedWhileAway.increment(); // may have been sent before: at most once
         return granted == Qos.AT_MOST_ONCE ? Omission.AWAY_AT_QOS_0 : Omission.STORED_WHILE_AWAY;
+    }
+
+    /** Messages that certainly have an {@link #omission}, unless another subscription delivers them from its queue. */
+    Unwanted unwanted(String broker) {
+        long now = System.currentTimeMillis();
+        if (absence == null || context.receiver.acknowledgesAll()) {
+            return new Unwanted(0, 0, granted, now, Expiry.MOST_OVERDUE_MILLIS);
+        }
+        return new Unwanted(
+                absence.latestEnd(broker), absence.latestMillis(broker), granted, now, Expiry.MOST_OVERDUE_MILLIS);
     }
 
     void deliveredLive(Message message) {

@@ -35,6 +35,8 @@ public final class Broker {
     /** A busy broker answers this many pulls before they count as overdue. */
     private static final int MAX_QUEUE_PULLS = 64;
 
+    private static final int MAX_SKIP_PULLS = 16;
+
     final AtomicValue<Outage> outage = new AtomicValue<>(Outage.NONE);
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
     final LogDoubts doubts = new LogDoubts();
@@ -55,6 +57,7 @@ public final class Broker {
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue referenceReads = new RequestQueue(MAX_OFFSET_SEARCHES);
+    private final RequestQueue skipPulls = new RequestQueue(MAX_SKIP_PULLS);
     private final AtomicValue<CommitLogState> commitLog;
     private final AtomicValue<BrokerServers> servers;
     private volatile boolean changesOrder;
@@ -278,6 +281,11 @@ public final class Broker {
     /** For the pulls from subscribed queues that the broker should answer at once. */
     public RequestQueue queuePulls() {
         return queuePulls;
+    }
+
+    /** For the pulls of entries that are only skipped, so that they delay no others and take little memory. */
+    public RequestQueue skipPulls() {
+        return skipPulls;
     }
 
     /** For the messages that references name. Live deliveries need them, so they do not wait behind searches. */

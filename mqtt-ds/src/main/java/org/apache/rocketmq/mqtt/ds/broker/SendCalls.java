@@ -36,6 +36,7 @@ public final class SendCalls {
 
     private final BrokerConnections connections;
     private final SendMonitor monitor;
+    private final Tallies tallies = new Tallies();
     private final Map<Broker, NewLightQueues> newQueues = new ConcurrentHashMap<>();
     private final Map<QueueAddress, OwnOffsets> ownOffsets =
             new MapMaker().weakValues().makeMap();
@@ -92,19 +93,22 @@ public final class SendCalls {
             return CompletableFuture.failedStage(AsyncRemotingClient.notSent(
                     queue.broker() + " has an index that stands still, but the message has subscribers"));
         }
-        SendMessageRequestHeaderV2 header =
-                RequestHeaders.send(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, message.properties());
-        return call(
+        return tallies.count(
                         queue.broker(),
-                        RequestCode.SEND_MESSAGE_V2,
-                        header,
-                        message.body().bytes(),
-                        timeoutMillis)
-                .thenApply(response -> responses(queue, response, 1).get(0))
+                        message,
+                        properties -> sendOne(queue, properties, message.body(), timeoutMillis))
                 .thenCompose(response -> lightQueues == null || !response.isStored()
                         ? CompletableFuture.completedStage(response)
                         : mayBeDelivered(queue.broker(), lightQueues, response.position())
                                 .thenApply(may -> may ? response : NOT_INDEXED));
+    }
+
+    private CompletionStage<SendResponse> sendOne(
+            QueueAddress queue, Map<String, String> properties, Payload body, long timeoutMillis) {
+        SendMessageRequestHeaderV2 header =
+                RequestHeaders.send(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, properties);
+        return call(queue.broker(), RequestCode.SEND_MESSAGE_V2, header, body.bytes(), timeoutMillis)
+                .thenApply(response -> responses(queue, response, 1).get(0));
     }
 
     private CompletionStage<Boolean> mayBeDelivered(Broker broker, String lightQueues, long position) {

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -55,6 +57,30 @@ public final class MessageCodec {
 
         public boolean isAtMostOnce() {
             return Integer.toString(Qos.AT_MOST_ONCE.level()).equals(properties.get(MessageProperties.QOS));
+        }
+
+        /** The light queues in which this message or reference has only short lifetimes. */
+        public Map<String, Lifetimes> shortLifetimes(List<String> queues) {
+            Reference reference =
+                    properties.containsKey(MessageProperties.REFERENCE_SIZE) ? Reference.decode(asStored()) : null;
+            Lifetimes own = Lifetimes.of(
+                    isAtMostOnce(),
+                    numberIn(properties.getOrDefault(MessageProperties.EXPIRES_AT, "0"), Long.MAX_VALUE));
+            Map<String, Lifetimes> found = new LinkedHashMap<>();
+            for (String queue : queues) {
+                Lifetimes lifetimes = reference == null ? own : reference.lifetimesIn(queue);
+                if (lifetimes.areShort()) {
+                    found.put(queue, lifetimes);
+                }
+            }
+            return found;
+        }
+
+        private MessageExt asStored() {
+            MessageExt stored = new MessageExt();
+            stored.setBody(body.bytes());
+            MessageAccessor.setProperties(stored, properties);
+            return stored;
         }
 
         /** The same content as a new RocketMQ message with its own unique key. */

@@ -81,6 +81,9 @@ public final class MessageProperties {
     /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
     public static final String EARLIER = "mqttEarlier";
 
+    /** Set by gateways on some messages that have QoS 0 or expire: see {@link Tally}. */
+    public static final String TALLY = "mqttTally";
+
     /** Set by gateways: the light queues whose entries are in the buckets that {@link #DISPATCH_LIST} names. */
     public static final String IN_BUCKETS = "mqttQueues";
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Lifetimes;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id as in {@link MessageCodec#idOf}; each message of a burst has it in {@link MessageProperties#REFERENCE}
  * @param queues for each light queue, a bit for each message that belongs to it
+ * @param lifetimes of each message; empty if the reference does not tell them
  */
-public record Reference(String id, List<Target> targets, Map<String, Long> queues) {
+public record Reference(String id, List<Target> targets, Map<String, Long> queues, List<Lifetimes> lifetimes) {
 
     public static final int MOST = Long.SIZE;
 
@@ -37,6 +41,16 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
 
     private static final byte OF_BURST = 1;
     private static final byte OF_SERVICES = 2;
+
+    public Reference(String id, List<Target> targets, Map<String, Long> queues) {
+        this(id, targets, queues, List.of());
+    }
+
+    /** Tells the lifetimes of the messages, if readers may be able to skip some of them. */
+    public Reference withLifetimesOf(List<Message> messages) {
+        List<Lifetimes> all = messages.stream().map(Lifetimes::of).toList();
+        return all.stream().anyMatch(Lifetimes::areShort) ? new Reference(id, targets, queues, all) : this;
+    }
 
     /**
      * Where a message is stored.
@@ -132,6 +146,13 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         return numbers;
     }
 
+    /** Of the messages that belong to a light queue. Unknown lifetimes count as endless. */
+    public Lifetimes lifetimesIn(String queue) {
+        return lifetimes.isEmpty()
+                ? new Lifetimes(0, 0, countIn(queue), Lifetimes.FOREVER)
+                : numbersIn(queue).stream().map(lifetimes::get).reduce(Lifetimes.NO_MESSAGES, Lifetimes::plus);
+    }
+
     /** The number of the message at an offset of the commit log; -1 if the reference lacks it. */
     public int numberOf(long logOffset) {
         for (int number = 0; number < targets.size(); number++) {
@@ -172,6 +193,7 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
     /**
      * The body: its kind (1 byte); for each message its topic, queue id (4), queue offset (8), log offset (8), size (4) and,
      * if it is a service's, {@link OfService} (5); the number of light queues (2), and for each its name and its bits (8).
+     * The expiry of each message may follow (8), negative for QoS 0. Readers ignore further bytes.
      */
     public MessageCodec.Encoded encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(1_024);
@@ -193,6 +215,9 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
             for (Map.Entry<String, Long> queue : queues.entrySet()) {
                 out.writeUTF(queue.getKey());
                 out.writeLong(queue.getValue());
+            }
+            for (Lifetimes each : lifetimes) {
+                out.writeLong(each.atMostOnce() > 0 ? -each.atMostOnceUntil() : each.othersUntil());
             }
         } catch (IOException e) {
             throw new UncheckedIOException("writing to memory", e);
@@ -239,7 +264,11 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
                     in.position(in.position() + Long.BYTES);
                 }
             }
-            return new Reference(MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues);
+            List<Lifetimes> lifetimes = in.remaining() < size * Long.BYTES
+                    ? List.of()
+                    : new EncodedLifetimes(in.asLongBuffer().limit(size));
+            return new Reference(
+                    MessageCodec.idOf(stored.getTopic(), stored.getProperties()), targets, queues, lifetimes);
         } catch (BufferUnderflowException | IllegalArgumentException e) {
             return null; // the body is cut off; the reader counts and logs the message
         }
@@ -258,6 +287,27 @@ public record Reference(String id, List<Target> targets, Map<String, Long> queue
         int from = in.position();
         in.position(from + length);
         return length == wanted.remaining() && in.slice(from, length).equals(wanted);
+    }
+
+    /** The lifetimes in a body. Immutable. */
+    private static final class EncodedLifetimes extends AbstractList<Lifetimes> {
+
+        private final LongBuffer expiries;
+
+        EncodedLifetimes(LongBuffer expiries) {
+            this.expiries = expiries;
+        }
+
+        @Override
+        public Lifetimes get(int number) {
+            long expiry = expiries.get(number);
+            return Lifetimes.of(expiry < 0, Math.abs(expiry));
+        }
+
+        @Override
+        public int size() {
+            return expiries.limit();
+        }
     }
 
     /** The targets in a body. Immutable. */

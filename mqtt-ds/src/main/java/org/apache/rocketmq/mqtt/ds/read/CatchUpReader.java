@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -37,6 +39,11 @@ record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGenerat
             PullResponse response = result.response();
             return new Slice(List.of(), Math.max(offset, Math.max(response.min(), response.next())));
         });
+    }
+
+    /** Passes unwanted entries; fails with category RETRY if the log generation changed. */
+    CompletionStage<Skipped> skip(@Nullable Start start, long offset, long end, Unwanted unwanted) {
+        return inOneGeneration(start, () -> reader.skip(offset, end, unwanted));
     }
 
     private <T> CompletionStage<T> inOneGeneration(@Nullable Start start, Supplier<CompletionStage<T>> request) {

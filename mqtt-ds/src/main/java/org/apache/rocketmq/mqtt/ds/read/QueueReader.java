@@ -12,7 +12,9 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
@@ -42,6 +44,18 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         /** Whether the queue had no further messages. */
         boolean isAtEnd() {
             return first + messages.size() >= response.max();
+        }
+
+        /** From these entries to an offset. Only for a result with messages. */
+        long estimateMessagesBefore(long offset) {
+            long entries = offset - first - messages.size();
+            return entries <= 0
+                    ? 0
+                    : entries
+                            * messages.stream()
+                                    .mapToInt(each -> Math.max(1, each.parts().size()))
+                                    .sum()
+                            / messages.size();
         }
 
         /** Only for a result with messages. */
@@ -205,6 +219,11 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
     CompletionStage<Found> locate(long position) {
         meters.offsetSearches.increment();
         return queue.broker().offsetSearches().run(() -> queue.locate(position));
+    }
+
+    /** Passes unwanted entries from an offset on. */
+    CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+        return new SkipSearch(new UnwantedEntries(queue, unwanted, meters), unwanted, offset, end).run();
     }
 
     /** See {@link LightQueue#end}. */

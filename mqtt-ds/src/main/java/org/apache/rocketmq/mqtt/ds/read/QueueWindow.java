@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueWindow {
 
-    private static final int MAX_MESSAGES = 4_096;
+    static final int MAX_MESSAGES = 4_096;
 
     private final Memory memory;
     private volatile MessageWindow messages = MessageWindow.emptyAt(0);
@@ -179,6 +179,13 @@ final class QueueWindow {
     synchronized void skipTo(long offset) {
         removeUntil(messages.end());
         replace(MessageWindow.emptyAt(offset, messages.generation()));
+    }
+
+    /** Continues at a later entry. Subscribers have to fetch those before it, which may have any QoS. */
+    synchronized void leaveOutBefore(StoredMessage entry) {
+        completeFrom = entry.commitLogOffset();
+        latestAtMostOnce = Math.max(latestAtMostOnce, entry.commitLogOffset() - 1);
+        replace(MessageWindow.emptyAt(entry.offset(), messages.generation()));
     }
 
     synchronized void clear() {

@@ -12,8 +12,10 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
+import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -70,6 +72,9 @@ final class SharedQueueReader implements SharedQueue {
     /** Log position. Unlike the monitor, it leaves out what other readers have found. */
     private final AtomicLong latestAnnounced = new AtomicLong(-1);
 
+    /** Messages. The window leaves out a longer backlog, because subscribers would not take it from there. */
+    private final AtomicLong longestBacklog = new AtomicLong(Long.MAX_VALUE);
+
     private volatile boolean closed;
     private volatile boolean hadArrival; // since the last sweep
     private volatile boolean checking; // pulls are not held: the queue may well be empty
@@ -83,6 +88,12 @@ final class SharedQueueReader implements SharedQueue {
 
     /** The next entries are probably in many other queues, too. */
     private boolean sharesEntries;
+
+    /** The end of the queue at the first read; -1 before it. */
+    private long backlogEnd = -1;
+
+    /** About how many messages before that end are not read yet. */
+    private long backlog;
 
     /** @param earliest log position; no subscriber needs earlier messages */
     SharedQueueReader(SubscribedQueue queue, QueueReader reader, long earliest, QueueReaderContext context) {
@@ -354,6 +365,9 @@ final class SharedQueueReader implements SharedQueue {
         if (!needsMessages && window.messages().early().size() >= FEWEST_TO_CONFIRM && !window.isCatchingUp()) {
             needsMessages = true; // until the positions are there
             confirmAnnounced(mine);
+        } else if (backlog > longestBacklog.get()) {
+            backlog = 0; // until the next read
+            pullEndOfBacklog(mine);
         } else if (sharesEntries) {
             sharesEntries = false; // until the entries are there
             pullShared(mine);
@@ -362,6 +376,18 @@ final class SharedQueueReader implements SharedQueue {
             pullMessages(mine);
         }
         return mine;
+    }
+
+    private void pullEndOfBacklog(PullMonitor.Pull mine) {
+        long last = backlogEnd - 1;
+        decode(mine, last, reader.pull(last, 1, 0), 1, result -> {
+            if (!isStartValid() || result.messages().isEmpty() || result.first() <= window.end()) {
+                step();
+            } else {
+                window.leaveOutBefore(result.messages().get(0));
+                handle(result);
+            }
+        });
     }
 
     private void pullShared(PullMonitor.Pull mine) {
@@ -492,6 +518,8 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void append(ReadResult result) {
+        backlogEnd = backlogEnd < 0 ? result.response().max() : backlogEnd;
+        backlog = result.estimateMessagesBefore(backlogEnd);
         // Later, the other queues have the messages in memory, and would stop to read them.
         sharesEntries = window.isCatchingUp() && result.isBeforeSharedEntries();
         append(result.messages(), result.isAtEnd());
@@ -617,7 +645,18 @@ final class SharedQueueReader implements SharedQueue {
 
     @Override
     public CompletionStage<Slice> fetch(long offset, int max) {
+        longestBacklog.accumulateAndGet(2L * QueueWindow.MAX_MESSAGES, Math::min);
         return catchUp.fetch(window.start(), offset, max);
+    }
+
+    @Override
+    public CompletionStage<Skipped> skip(long offset, long end, Unwanted unwanted) {
+        return catchUp.skip(window.start(), offset, end, unwanted);
+    }
+
+    @Override
+    public void expectSkips() {
+        longestBacklog.set(MAX_MESSAGES_PER_PULL);
     }
 
     /** Stops reading. The current pull is ignored when it returns. */

@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -179,12 +180,11 @@ final class BurstWriter {
             }
             targets.add(targetOf(each));
         }
-        recent.add(
-                id,
-                broker,
-                messages.stream().map(each -> each.publication().message()).toList());
+        List<Message> published =
+                messages.stream().map(each -> each.publication().message()).toList();
+        recent.add(id, broker, published);
         BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
-        Reference content = new Reference(id, targets, bits);
+        Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
         Outgoing reference = senders.outgoing(content, broker, false, permit);
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());

@@ -78,8 +78,8 @@ final class ReferenceWriter implements ReferenceStore {
 
     @Override
     public CompletionStage<Void> store(Broker broker, String key, List<Entry> entries, BooleanSupplier permit) {
-        Reference reference = referenceTo(entries, key);
         List<Message> messages = entries.stream().map(Entry::message).toList();
+        Reference reference = referenceTo(entries, key).withLifetimesOf(messages);
         Message first = messages.get(0);
         recent.add(reference.contentId(), broker, messages);
         Outgoing outgoing =

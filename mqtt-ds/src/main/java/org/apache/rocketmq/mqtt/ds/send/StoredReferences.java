@@ -124,6 +124,10 @@ final class StoredReferences implements BrokerListener {
                 queues.put(queue.getKey(), queue.getValue() & kept);
             }
         }
-        return new Reference(lost.reference().id(), lost.reference().targets(), queues);
+        return new Reference(
+                lost.reference().id(),
+                lost.reference().targets(),
+                queues,
+                lost.reference().lifetimes());
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.ds.format.Reference.OfService;
 import org.apache.rocketmq.mqtt.ds.format.Reference.Target;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,24 @@ final class ReferenceTest {
         assertThat(BURST.numbersIn("%LMQ%a")).containsExactly(0, 63);
         assertThat(BURST.numbersIn("%LMQ%b")).containsExactly(1, 2);
         assertThat(BURST.numbersIn("%LMQ%c")).isEmpty();
+    }
+
+    @Test
+    void tellsLifetimesBehindTheBytesThatEarlierReleasesRead() {
+        Reference told = new Reference(
+                OF_SERVICES.id(),
+                OF_SERVICES.targets(),
+                OF_SERVICES.queues(),
+                List.of(Lifetimes.of(true, 0), Lifetimes.of(false, 70)));
+
+        assertThat(Reference.decode(stored(told))).isEqualTo(told);
+        assertThat(stored(told).getBody()).startsWith(stored(OF_SERVICES).getBody());
+        assertThat(told.lifetimesIn("%LMQ%a")).isEqualTo(new Lifetimes(1, Lifetimes.FOREVER, 1, 70));
+    }
+
+    @Test
+    void takesUnknownLifetimesAsEndless() {
+        assertThat(BURST.lifetimesIn("%LMQ%a")).isEqualTo(new Lifetimes(0, 0, 2, Lifetimes.FOREVER));
     }
 
     @Test
