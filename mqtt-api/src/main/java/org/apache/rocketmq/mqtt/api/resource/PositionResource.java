@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientResource.Changed;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -97,7 +98,9 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
                 .collect(Collectors.toSet());
         for (QueueName queue : found.state().positions().keySet()) {
             boolean isReplay = replays.contains(queue);
-            if (queue.equals(ServerSubscriptions.NEVER_CONNECTED) || (isReplay && millis != TO_NOW)) {
+            if (queue.equals(ServerSubscriptions.NEVER_CONNECTED)
+                    || RetainedPosition.isName(queue)
+                    || (isReplay && millis != TO_NOW)) {
                 continue;
             }
             // now is the end of the log, for all queues

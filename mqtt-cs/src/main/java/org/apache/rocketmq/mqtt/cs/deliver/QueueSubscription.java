@@ -199,6 +199,11 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         }
     }
 
+    /** Whether the subscription is new, and its retained messages are not read yet. */
+    public boolean awaitsPrefetch() {
+        return awaitsPrefetch;
+    }
+
     /** The client knows that it has this subscription. Only the first call has an effect. */
     public void confirmed() {
         if (awaitsConfirmation) {

@@ -55,7 +55,11 @@ final class RetainedDeduplicator {
 
     /** Whether a message of the list is to be left out, because it has come live or will. */
     boolean comesLive(Message message) {
-        return live.getOrDefault(message.topic(), 0L) >= message.revision() || put(awaited, message);
+        return cameLive(message) || put(awaited, message);
+    }
+
+    boolean cameLive(Message message) {
+        return live.getOrDefault(message.topic(), 0L) >= message.revision();
     }
 
     private static boolean put(Map<TopicName, Long> revisions, Message message) {

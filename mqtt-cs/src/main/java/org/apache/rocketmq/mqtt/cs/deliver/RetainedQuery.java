@@ -3,9 +3,12 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -36,6 +39,9 @@ final class RetainedQuery {
     /** Whether the first page was read before the SUBACK, or could not be. */
     boolean firstPageDone;
 
+    /** Whether an earlier connection may have got some of the live messages. */
+    boolean isResumed;
+
     private boolean pausing;
     private @Nullable RetainedDeduplicator deduplicator;
 
@@ -55,6 +61,26 @@ final class RetainedQuery {
         if (rest.pausesLive()) {
             pauseLive();
         }
+    }
+
+    /** Continues a query of a stored session. */
+    RetainedQuery(QueueSubscription subscription, RetainedPosition from, RetainedStore store) {
+        this(subscription, Objects.requireNonNull(subscription.filter), store);
+        after = from.after();
+        revision = from.revision();
+        deduplicator = subscription.deduplicate();
+    }
+
+    RetainedPosition position() {
+        return new RetainedPosition(rest().after(), revision);
+    }
+
+    /** Whether a message may be sent with QoS 1 or 2. */
+    boolean mayNeedAcknowledgements() {
+        return subscription.granted != Qos.AT_MOST_ONCE
+                && (page == null
+                        || page.next() != null
+                        || page.messages().stream().anyMatch(message -> message.qos() != Qos.AT_MOST_ONCE));
     }
 
     DeliveryMemory.RestOfList rest() {
@@ -134,12 +160,22 @@ final class RetainedQuery {
     Message next() {
         while (page != null && nextInPage < page.messages().size()) {
             Message next = page.messages().get(nextInPage);
-            if (deduplicator == null || next.revision() <= revision || !deduplicator.comesLive(next)) {
+            if (!comesLive(next)) {
                 return next;
             }
             nextInPage++;
         }
         return null;
+    }
+
+    private boolean comesLive(Message message) {
+        if (deduplicator == null || message.revision() <= revision) {
+            return false;
+        } else if (revision == 0) {
+            return deduplicator.cameLive(message);
+        }
+        boolean isKeptBySession = message.qos().min(subscription.granted) != Qos.AT_MOST_ONCE;
+        return (isResumed && isKeptBySession) || deduplicator.comesLive(message);
     }
 
     /** The message of the last {@link #next} was sent. */

@@ -4,13 +4,21 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
@@ -49,6 +57,7 @@ public final class RetainedSender extends MessageSource {
     private final DeliveryContext context;
     private final InflightWindow window;
     private final SourceScheduler sources;
+    private final StoredQueries stored;
     private final ArrayDeque<RetainedQuery> withPage = new ArrayDeque<>(2);
     private final ArrayDeque<RetainedQuery> withoutPage = new ArrayDeque<>(2);
     private int pageBytes;
@@ -66,6 +75,7 @@ public final class RetainedSender extends MessageSource {
         this.context = context;
         this.window = window;
         this.sources = sources;
+        this.stored = new StoredQueries(context);
         this.retryDelay = context.loop.settings.retryMin();
     }
 
@@ -83,6 +93,9 @@ public final class RetainedSender extends MessageSource {
         private int started;
         private int answered;
         private boolean starting;
+
+        /** Whether a new subscription has retained messages that even a crash after the SUBACK must not lose. */
+        private boolean mustBeStored;
 
         Prefetch(RetainedStore store) {
             this.store = store;
@@ -119,7 +132,9 @@ public final class RetainedSender extends MessageSource {
                 read(queries.get(started++));
             }
             starting = false;
-            if (answered == queries.size()) {
+            if (answered == queries.size() && mustBeStored) {
+                context.call(context.writer::flushSoon, written -> done(), sessionEnded -> done());
+            } else if (answered == queries.size()) {
                 done();
             }
         }
@@ -141,6 +156,7 @@ public final class RetainedSender extends MessageSource {
             if (onDone == null) {
                 return; // given up
             }
+            boolean isNew = query.subscription.awaitsPrefetch();
             if (found == null) {
                 query.firstPageFailed();
             } else {
@@ -149,6 +165,7 @@ public final class RetainedSender extends MessageSource {
                 pageBytes += keep ? bytes : 0;
                 query.firstPageRead(found, keep);
             }
+            mustBeStored |= stored.add(query) && isNew;
             answered++;
             readMore();
         }
@@ -156,7 +173,10 @@ public final class RetainedSender extends MessageSource {
         /** Stops waiting for the store. The missing pages are read after the SUBACK. */
         public void giveUp() {
             if (onDone != null) {
-                queries.stream().filter(query -> !query.firstPageDone).forEach(RetainedQuery::firstPageFailed);
+                queries.stream().filter(query -> !query.firstPageDone).forEach(query -> {
+                    query.firstPageFailed();
+                    stored.add(query);
+                });
                 done();
             }
         }
@@ -217,8 +237,47 @@ public final class RetainedSender extends MessageSource {
         awaitMissing(new RetainedQuery(subscription, Objects.requireNonNull(subscription.filter), store));
     }
 
+    /**
+     * Continues the queries of a stored session.
+     *
+     * @param positions by their names; this method takes the map
+     * @param afterBacklog runs a task when the messages of the absence are sent
+     */
+    void resume(
+            Collection<QueueSubscription> subscriptions,
+            Map<QueueName, RetainedPosition> positions,
+            RetainedStore store,
+            Consumer<Runnable> afterBacklog) {
+        Map<QueueSubscription, List<RetainedQuery>> moved = Stream.concat(withPage.stream(), withoutPage.stream())
+                .collect(Collectors.groupingBy(query -> query.subscription));
+        List<RetainedQuery> withoutRevision = new ArrayList<>(0);
+        for (QueueSubscription subscription : subscriptions) {
+            QueueName name = RetainedPosition.nameFor(subscription.queue);
+            RetainedPosition from = positions.remove(name);
+            if (from == null || !subscription.isResumed()) {
+                continue;
+            }
+            Optional<RetainedQuery> running = moved.getOrDefault(subscription, List.of()).stream()
+                    .max(Comparator.comparingLong(each -> each.position().revision()));
+            RetainedQuery query = running.orElseGet(() -> new RetainedQuery(subscription, from, store));
+            query.isResumed = true;
+            stored.follow(name, query);
+            if (running.isEmpty() && from.revision() == 0) { // only the queue can tell which messages are new
+                withoutRevision.add(query);
+            } else if (running.isEmpty()) {
+                query.pauseLive();
+                send(query);
+            }
+        }
+        positions.keySet().forEach(context.writer::retainedEnded); // their subscriptions have ended
+        if (!withoutRevision.isEmpty()) {
+            afterBacklog.accept(() -> withoutRevision.forEach(this::send));
+        }
+    }
+
     /** Ends all queries of a subscription. */
     void stop(QueueSubscription subscription) {
+        stored.remove(subscription);
         Stream.concat(withPage.stream(), withoutPage.stream())
                 .filter(query -> query.subscription == subscription)
                 .toList()
@@ -248,6 +307,7 @@ public final class RetainedSender extends MessageSource {
     private void end(RetainedQuery query) {
         pageBytes -= query.pageBytes();
         query.end();
+        stored.ended(query);
         awaitMissing(query);
     }
 
@@ -312,6 +372,7 @@ public final class RetainedSender extends MessageSource {
             return false;
         }
         query.sent();
+        stored.progressed(query);
         lastMessageSize = next.weight();
         context.meters.retainedDelivered.increment();
         Delivery.Held source = new Delivery.Held(next);

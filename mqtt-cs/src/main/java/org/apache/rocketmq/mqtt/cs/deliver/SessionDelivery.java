@@ -2,13 +2,16 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.MessagesExpired;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
@@ -190,6 +193,19 @@ public final class SessionDelivery {
     /** Prepares to read the retained messages for one SUBSCRIBE, whose start points are known. */
     public RetainedSender.Prefetch prefetchRetained(RetainedStore store) {
         return retained().new Prefetch(store);
+    }
+
+    /** Sends the retained messages that earlier connections were not sent. To be called when all else is resumed. */
+    public void resumeRetained(SessionState state, RetainedStore store) {
+        Map<QueueName, RetainedPosition> positions = new HashMap<>();
+        state.positions().forEach((name, stored) -> {
+            if (RetainedPosition.isName(name)) {
+                positions.put(name, RetainedPosition.ofStored(stored));
+            }
+        });
+        if (!positions.isEmpty()) {
+            retained().resume(subscriptions, positions, store, this::afterKnownMessages);
+        }
     }
 
     RetainedSender retained() {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -83,6 +84,18 @@ final class BatchWriter implements SessionWriter {
     @Override
     public void queueStarted(QueueName queue, StartPoint from) {
         from.marks().forEach((broker, logPosition) -> add(new SessionChange.Moved(queue, broker, logPosition)));
+    }
+
+    @Override
+    public void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst) {
+        next.addRetained(name, position, isFirst);
+        timer.schedule(this);
+    }
+
+    @Override
+    public void retainedEnded(QueueName name) {
+        next.endRetained(name);
+        timer.schedule(this);
     }
 
     @Override

@@ -11,6 +11,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.SessionChange.Subscribed;
 import org.apache.rocketmq.mqtt.common.model.SessionChange.Unsubscribed;
@@ -31,7 +33,10 @@ final class ChangeBatch {
     private final Set<Integer> unknownToStore = new HashSet<>(0);
 
     private final Map<Integer, SessionChange> received = new LinkedHashMap<>(0);
+    private Map<QueueName, RetainedChange> retained = Map.of();
     private final Queue<CompletableFuture<Void>> waiters = new ArrayDeque<>(1);
+
+    private record RetainedChange(List<SessionChange> changes, boolean isUnknownToStore) {}
 
     void add(SessionChange change) {
         if (change instanceof SessionChange.Sent message) {
@@ -93,6 +98,25 @@ final class ChangeBatch {
         progress.add(changed);
     }
 
+    void addRetained(QueueName name, RetainedPosition position, boolean isFirst) {
+        RetainedChange before = retained.get(name);
+        putRetained(name, position.changes(name), before == null ? isFirst : before.isUnknownToStore);
+    }
+
+    void endRetained(QueueName name) {
+        RetainedChange before = retained.get(name);
+        if (before != null && before.isUnknownToStore) {
+            retained.remove(name);
+        } else {
+            putRetained(name, List.of(RetainedPosition.removal(name)), false);
+        }
+    }
+
+    private void putRetained(QueueName name, List<SessionChange> changes, boolean isUnknownToStore) {
+        retained = retained.isEmpty() ? new LinkedHashMap<>() : retained;
+        retained.put(name, new RetainedChange(changes, isUnknownToStore));
+    }
+
     /** Completes when the batch is written. */
     CompletionStage<Void> whenWritten() {
         CompletableFuture<Void> waiter = new CompletableFuture<>();
@@ -113,6 +137,9 @@ final class ChangeBatch {
                 .forEach(unknownToStore::add);
         later.sent.forEach(this::addSent);
         received.putAll(later.received);
+        for (ChangeBatch batch : List.of(this, later)) {
+            new LinkedHashMap<>(batch.retained).forEach((name, change) -> putRetained(name, change.changes, false));
+        }
         waiters.addAll(later.waiters);
     }
 
@@ -125,7 +152,11 @@ final class ChangeBatch {
     }
 
     boolean isEmpty() {
-        return subscriptions.isEmpty() && progress.queues() == 0 && sent.isEmpty() && received.isEmpty();
+        return subscriptions.isEmpty()
+                && progress.queues() == 0
+                && sent.isEmpty()
+                && received.isEmpty()
+                && retained.isEmpty();
     }
 
     /** The changes to write now, with the present position in each queue. */
@@ -136,6 +167,7 @@ final class ChangeBatch {
                 changes.add(new SessionChange.Moved(one.queue(), one.broker(), one.sentUpTo()));
             }
         }
+        retained.values().forEach(each -> changes.addAll(each.changes));
         changes.addAll(sent.values());
         changes.addAll(received.values());
         return changes;

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.persist;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -22,6 +23,12 @@ enum CleanSessionWriter implements SessionWriter {
 
     @Override
     public void queueStarted(QueueName queue, StartPoint from) {}
+
+    @Override
+    public void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst) {}
+
+    @Override
+    public void retainedEnded(QueueName name) {}
 
     @Override
     public void progressed(QueueProgress progress) {}

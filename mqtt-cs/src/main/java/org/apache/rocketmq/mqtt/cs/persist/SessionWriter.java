@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.persist;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -47,6 +48,15 @@ public interface SessionWriter {
     void queueStarted(QueueName queue, StartPoint from);
 
     void progressed(QueueProgress progress);
+
+    /**
+     * Writes how far retained messages were sent with the next commit.
+     *
+     * @param isFirst whether the session has no position of this name at present
+     */
+    void retainedProgressed(QueueName name, RetainedPosition position, boolean isFirst);
+
+    void retainedEnded(QueueName name);
 
     /** Writes now. Completes on the event loop when all changes so far are stored; fails if the session ends before. */
     CompletionStage<Void> flush();

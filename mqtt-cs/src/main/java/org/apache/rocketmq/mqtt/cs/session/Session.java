@@ -159,6 +159,7 @@ final class Session {
                         node.meters().resumed.increment();
                         resume(state, now, absence, Collections.emptySet());
                         delivery.resume(state.inflight()); // with the options of the subscriptions
+                        delivery.resumeRetained(state, subscribes.retainedOfClient());
                         listener.started(true);
                     })),
                     fault -> connection.close(DisconnectReason.INTERNAL_ERROR, fault.toString()));
@@ -270,6 +271,7 @@ final class Session {
                 routed);
         publishes.arrive(ticket.input().unreleased());
         new DeliveryMove(delivery).arrive(state.inflight(), ticket.delivery(), subscribes.retainedOfClient());
+        delivery.resumeRetained(state, subscribes.retainedOfClient());
     }
 
     /** @param now where queues start that have no stored position */

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.WithdrawableClaims;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -213,6 +214,9 @@ public final class SessionOwnership {
         state.subscriptions()
                 .keySet()
                 .forEach(filter -> changes.add(new SessionChange.Unsubscribed(filter, queues.queueOf(filter))));
+        state.positions().keySet().stream()
+                .filter(RetainedPosition::isName)
+                .forEach(name -> changes.add(RetainedPosition.removal(name)));
         state.inflight().forEach(sent -> changes.add(new SessionChange.Completed(sent.packetId())));
         state.received().keySet().forEach(packetId -> changes.add(new SessionChange.Forgotten(packetId)));
         for (QueueName queue : state.after(changes).positions().keySet()) { // the direct queue and the retry queue

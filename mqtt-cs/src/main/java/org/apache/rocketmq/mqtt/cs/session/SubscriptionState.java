@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -157,6 +158,15 @@ final class SubscriptionState {
     /** What an unfinished subscription waits for, for the log. */
     String obstacle() {
         return failure == null ? step : step + ": " + failure;
+    }
+
+    /** Whether the subscription is new, and wants retained messages of QoS 1 or 2 that are not read yet. */
+    boolean lacksRetained() {
+        return wanted.qos() != Qos.AT_MOST_ONCE
+                && wanted.retained() != Subscription.RetainHandling.NEVER
+                && !filter.isShared()
+                && !ReplayFilter.isOne(filter.value())
+                && (delivery == null || delivery.awaitsPrefetch());
     }
 
     boolean isDelivering() {

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -579,6 +580,10 @@ final class Subscriptions {
         for (SubscriptionState subscription : subscriptions.values()) {
             if (!subscription.isStored()) { // a position that was written before stays
                 writer.add(subscription.change(queues, subscription.unfinishedStart(queues)));
+            }
+            if (subscription.lacksRetained()) {
+                writer.retainedProgressed(
+                        RetainedPosition.nameFor(queues.queueOf(subscription.filter)), RetainedPosition.UNREAD, false);
             }
         }
     }

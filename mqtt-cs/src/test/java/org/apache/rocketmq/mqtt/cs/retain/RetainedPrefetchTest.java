@@ -211,6 +211,9 @@ final class RetainedPrefetchTest {
         assertThat(persistent.received()).isEmpty();
         fakes.writes.carryOut(0);
         gateway.run();
+        assertThat(persistent.received()).isEmpty();
+        fakes.writes.carryOut(0); // that retained messages are due
+        gateway.run();
         assertThat(persistent.received()).containsExactly("SUBACK 1 [2]");
         assertThat(fakes.writes.size()).isEqualTo(1);
         fakes.writes.open();

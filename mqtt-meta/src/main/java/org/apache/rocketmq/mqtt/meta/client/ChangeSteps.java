@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +50,9 @@ final class ChangeSteps {
                 (change instanceof SessionChange.ExpiresAfter ? expiry : steps.get(0)).add(change);
                 continue;
             }
-            if (bytes >= BYTES_PER_STEP) {
+            // follows the removal of the position that it replaces
+            boolean isSecondHalf = change instanceof SessionChange.Moved moved && RetainedPosition.isName(moved.queue());
+            if (bytes >= BYTES_PER_STEP && !isSecondHalf) {
                 step = new ArrayList<>();
                 steps.add(step);
                 bytes = 0;
