@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs;
 
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -38,5 +39,12 @@ public final class SocketIo {
     /** Limits the bytes that wait in the kernel for each accepted socket, beside those on their way. Needs epoll. */
     public static ServerBootstrap limitUnsent(ServerBootstrap bootstrap, long bytes) {
         return EPOLL ? bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, bytes) : bootstrap;
+    }
+
+    /** Changes that limit for one socket. */
+    public static void limitUnsent(Channel channel, long bytes) {
+        if (channel instanceof EpollSocketChannel socket && socket.isOpen()) {
+            socket.config().setTcpNotSentLowAt(bytes);
+        }
     }
 }

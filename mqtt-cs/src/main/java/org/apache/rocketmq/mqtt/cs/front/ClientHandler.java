@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.LogText;
+import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.front.FrontMeters.Reason;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
@@ -37,6 +38,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** The memory that Netty needs for a waiting write, beside its bytes. */
     private static final int WRITE_OVERHEAD = 256;
 
+    /** The credit for slow clients while buffers are scarce, so that their messages wait at the gateways. */
+    private static final int SMALL_WINDOW = 8 << 10;
+
     private final FrontLoop loop;
     private final Router router;
     private final Channel channel;
@@ -56,6 +60,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
 
     private int unwrittenBytes;
     private int unwrittenMemory;
+
+    /** Whether the socket was ever full. */
+    private boolean isSlow;
+
     private boolean inputEnded;
 
     /** Whether the socket had bytes since the last data for the gateway. */
@@ -233,6 +241,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
             wrote(size);
             return;
         }
+        if (!isSlow && loop.budget().isScarce()) { // the first credit cannot be taken back
+            SocketIo.limitUnsent(channel, LinkFrame.WINDOW * 2L);
+        }
+        isSlow = true;
         boolean fits = addMemory(size + WRITE_OVERHEAD);
         write.addListener(done -> {
             addMemory(-size - WRITE_OVERHEAD);
@@ -259,9 +271,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     private void wrote(int size) {
         unwrittenBytes -= size;
         written += size;
-        if (written >= LinkFrame.WINDOW / 2) {
-            send(new LinkFrame.Credit(written));
-            written = 0;
+        int window = isSlow && loop.budget().isScarce() ? SMALL_WINDOW : LinkFrame.WINDOW;
+        int withheld = LinkFrame.WINDOW - window;
+        if (written - withheld >= window / 2) {
+            send(new LinkFrame.Credit(written - withheld));
+            written = withheld;
         }
     }
 

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
@@ -40,6 +41,7 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     final AtomicInteger moveRequests = new AtomicInteger();
     final AtomicInteger stopRequests = new AtomicInteger();
     final AtomicInteger inputEnds = new AtomicInteger();
+    final List<LinkActivity> activities = new CopyOnWriteArrayList<>();
     final AtomicLong bytesRead = new AtomicLong();
     final InetSocketAddress address;
 
@@ -141,6 +143,8 @@ final class EchoGateway implements StreamAcceptor, Closeable {
                 if (followsStops) {
                     ctx.close();
                 }
+            } else if (event instanceof LinkActivity activity) {
+                activities.add(activity);
             } else if (event instanceof MoveRequest) {
                 moveRequests.incrementAndGet();
                 if (followsRequests) {

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.apache.rocketmq.mqtt.cs.Bytes;
+import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
 import org.junit.jupiter.api.Test;
@@ -211,5 +213,21 @@ final class StreamsTest extends FrontTestBase {
 
         assertThat(socket(front).isClosed()).isTrue();
         assertThat(meters.discarded("too_many_connections")).isEqualTo(1);
+    }
+
+    @Test
+    void reportsThatASlowClientReadsAlsoWhileBuffersAreScarce() throws Exception {
+        bufferBytes = 72 << 10;
+        RawClient client = client(front(gateway));
+        gateway.streams.get(0).writeAndFlush(Unpooled.wrappedBuffer(MUCH));
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+        until(() -> {
+            received.write(client.receiveBytes(1_000));
+            return gateway.activities.contains(LinkActivity.READING);
+        });
+
+        received.write(client.receiveBytes(MUCH.length - received.size()));
+        assertThat(received.toByteArray()).isEqualTo(MUCH);
     }
 }
