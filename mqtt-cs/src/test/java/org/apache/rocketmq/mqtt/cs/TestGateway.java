@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
 import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 import org.apache.rocketmq.mqtt.cs.session.LocalClients;
 import org.apache.rocketmq.mqtt.cs.session.NodeServices;
+import org.apache.rocketmq.mqtt.cs.session.SubscriptionEditor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,6 +244,10 @@ public final class TestGateway implements AutoCloseable {
     /** What operators use. */
     public ConnectedClients operations() {
         return new LocalClients(node, clock.eventLoop());
+    }
+
+    public SubscriptionEditor subscriptionEditor() {
+        return new SubscriptionEditor(node, clock.eventLoop());
     }
 
     public ConnectedClients.Details describe(String clientId) {

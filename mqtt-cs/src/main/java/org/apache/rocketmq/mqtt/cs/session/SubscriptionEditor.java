@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -72,9 +74,14 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
             }
             SessionChange subscribed = new SessionChange.Subscribed(
                     filter, qos, SubscriptionState.queueOf(filter, queues()), from, state.optionsOf(filter));
-            return isNew
-                    ? List.of(subscribed, new SessionChange.Moved(ServerSubscriptions.NEVER_CONNECTED, "", 0))
-                    : List.of(subscribed);
+            List<SessionChange> changes = new ArrayList<>(List.of(subscribed));
+            if (!state.subscriptions().containsKey(filter) && SubscriptionState.keepsRetained(filter, qos)) {
+                changes.addAll(RetainedPosition.UNREAD.changes(RetainedPosition.nameFor(queues().queueOf(filter))));
+            }
+            if (isNew) {
+                changes.add(new SessionChange.Moved(ServerSubscriptions.NEVER_CONNECTED, "", 0));
+            }
+            return changes;
         });
     }
 

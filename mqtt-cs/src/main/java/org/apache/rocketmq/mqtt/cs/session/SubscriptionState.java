@@ -162,11 +162,14 @@ final class SubscriptionState {
 
     /** Whether the subscription is new, and wants retained messages of QoS 1 or 2 that are not read yet. */
     boolean lacksRetained() {
-        return wanted.qos() != Qos.AT_MOST_ONCE
+        return keepsRetained(filter, wanted.qos())
                 && wanted.retained() != Subscription.RetainHandling.NEVER
-                && !filter.isShared()
-                && !ReplayFilter.isOne(filter.value())
                 && (delivery == null || delivery.awaitsPrefetch());
+    }
+
+    /** Whether retained messages of such a subscription wait for an absent client. */
+    static boolean keepsRetained(TopicFilter filter, Qos qos) {
+        return qos != Qos.AT_MOST_ONCE && !filter.isShared() && !ReplayFilter.isOne(filter.value());
     }
 
     boolean isDelivering() {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -175,5 +177,18 @@ final class RetainedAfterReconnectTest {
 
         assertThat(taken).hasSize(1_000);
         assertThat(fakes.writes.size()).isZero();
+    }
+
+    @Test
+    void anOperatorsSubscriptionForAnAbsentClientGetsThem() {
+        client.drop();
+        assertThat(here.subscriptionEditor().subscribe(C, new TopicFilter("a/#"), Qos.AT_LEAST_ONCE, 3_600))
+                .isNotCompletedExceptionally();
+        here.run();
+
+        connect(here);
+        takeTheRest();
+
+        assertThat(taken).isEqualTo(ALL);
     }
 }
