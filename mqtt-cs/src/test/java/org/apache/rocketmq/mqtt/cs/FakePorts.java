@@ -16,8 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
@@ -58,6 +60,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
 
 /** All ports in memory, each with a {@link PortControl}. */
@@ -67,6 +70,10 @@ public final class FakePorts {
             credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("somebody"));
 
     public final CountingMeters meters = new CountingMeters();
+
+    /** To be replaced before a gateway is created. */
+    public MemoryBudget memory = new MemoryBudget(128 << 20, meters);
+
     public final InMemoryRoutes routes = new InMemoryRoutes();
     public final InMemoryMessageStore store;
     public final InMemoryCluster cluster = new InMemoryCluster();
@@ -143,6 +150,10 @@ public final class FakePorts {
 
     boolean allowsEverything() {
         return authenticator.equals(ACCEPTS_ALL) && authorizer.equals(Authorizer.OPEN);
+    }
+
+    public MessageCache newCache() {
+        return new MessageCache(ports().queues(), DevicePorts.NONE.replays(), metadata, () -> true, meters);
     }
 
     public Ports ports() {
@@ -353,7 +364,12 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedQueues implements LightQueues {
+    private final class GatedQueues implements LightQueues, MemoryBudget.Owner {
+        @Override
+        public MemoryBudget memory() {
+            return memory;
+        }
+
         @Override
         public StartPoint firstPoint() {
             return firstPoint;

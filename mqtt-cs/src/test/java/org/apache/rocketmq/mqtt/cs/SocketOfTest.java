@@ -14,6 +14,11 @@ class SocketOfTest extends EmbeddedChannel {
         full = true;
     }
 
+    void continueReading() {
+        full = false;
+        flush();
+    }
+
     /** Takes some of the bytes that wait, after {@link #stopReading}. */
     void read(int bytes) {
         ByteBuf waiting = (ByteBuf) unsafe().outboundBuffer().current();

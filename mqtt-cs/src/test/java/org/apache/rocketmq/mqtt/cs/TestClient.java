@@ -173,6 +173,11 @@ public final class TestClient {
         channel.stopReading();
     }
 
+    public void continueReading() {
+        channel.continueReading();
+        gateway.run();
+    }
+
     /** Reads and discards up to so many bytes, after {@link #stopReading}. */
     public void read(int bytes) {
         channel.read(bytes);

@@ -326,6 +326,7 @@ public final class TestGateway implements AutoCloseable {
         for (String gauge : List.of("mqtt_connections", "mqtt_subscriptions", "mqtt_inflight", "mqtt_cursors_behind")) {
             assertThat(fakes.meters.gauge(gauge)).as(gauge).isZero();
         }
+        assertThat(fakes.memory.used()).as("bytes in the memory budget").isZero();
         assertThat(allocator.metric().usedDirectMemory())
                 .as("direct memory in use")
                 .isZero();

@@ -401,6 +401,7 @@ public final class DataServer implements AutoCloseable {
                 settings.hasPrivateP2p(),
                 () -> gateways.nodes().allSupport(Feature.TIMETABLES),
                 wanted,
+                subscribedQueues.memory(),
                 () -> store.appended() + subscribedQueues.arrivalsFromOthers(),
                 scheduler,
                 meters);

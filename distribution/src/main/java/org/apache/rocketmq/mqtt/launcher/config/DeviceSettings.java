@@ -48,7 +48,7 @@ public record DeviceSettings(
                         values.get(DeviceKeys.MAX_REPLAYS),
                         values.get(DeviceKeys.REPLAY_RATE),
                         values.get(DeviceKeys.REPLAY_SHARE),
-                        Runtime.getRuntime().maxMemory() / 16),
+                        0),
                 new Timetable.Quota(values.get(DeviceKeys.MAX_DELAYED), values.get(DeviceKeys.MAX_DELAYED_OF_CLIENT)),
                 new ReceiptDesk.Settings(
                         values.get(EventKeys.CLIENT_EVENTS_TOPIC),

@@ -68,7 +68,8 @@ final class RocketMqKeys {
     static final Key<Duration> PULL_HOLD = STORAGE.key("pullHoldMs", "5000", Syntax.millis(100, 30_000))
             .describe("How long a broker may hold a pull request while there is no new message.");
     static final Key<Long> WINDOW_MEMORY = STORAGE.key("windowMemoryBytes", "0", Syntax.bytes(1 << 16))
-            .describe("Memory for messages that wait for subscribers; 0: one eighth of the heap.");
+            .describe(
+                    "Budget for all messages on their way to clients, raised to 32 MB if it is less; 0: one eighth of the heap.");
     static final Key<Long> PENDING_MEMORY = STORAGE.key("pendingMemoryBytes", "0", Syntax.bytes(1 << 16))
             .describe("Memory for messages that are on their way to a broker; 0: one eighth of the heap.");
 

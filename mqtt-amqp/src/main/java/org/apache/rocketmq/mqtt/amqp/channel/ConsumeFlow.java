@@ -5,6 +5,7 @@ import com.rabbitmq.client.impl.AMQImpl.Basic;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -13,9 +14,11 @@ import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueAnswer;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
@@ -177,18 +180,32 @@ final class ConsumeFlow {
         GroupMessage next = isStopped || isFull || !output.isWritable() ? null : consumer.next();
         if (next == null) {
             return false;
-        } else if (!queues.access.mayReceive(next.message().topic(), consumer.allowed)) {
-            checkBindings(consumer, next.message().topic());
+        } else if (!queues.access.mayReceive(next.head().topic(), consumer.allowed)) {
+            checkBindings(consumer, next.head().topic());
+            return false;
+        }
+        Message whole = next.content().get();
+        if (whole == null && !next.content().isGone()) {
+            reread(consumer, next);
             return false;
         }
         consumer.removeNext();
-        deliveries.deliver(consumer, next);
+        deliveries.deliver(consumer, next, whole);
         return true;
+    }
+
+    private void reread(QueueConsumer consumer, GroupMessage evicted) {
+        SessionOwner owner = connection.session().owner();
+        consumer.isDelayed = true;
+        evicted.content().read(owner.executor(), () -> consumers.containsValue(consumer), () -> {
+            consumer.isDelayed = false;
+            PortCall.run(() -> changed(consumer), owner);
+        });
     }
 
     /** Another user may have bound the queue to topics that this one may not read. */
     private void checkBindings(QueueConsumer consumer, TopicName topic) {
-        consumer.isInCheck = true;
+        consumer.isDelayed = true;
         PortCall.call(
                 connection.session().owner(),
                 () -> queues.ask(consumer.queue, new QueueRequest.Inspect()).thenAccept(status -> {
@@ -196,7 +213,7 @@ final class ConsumeFlow {
                     consumer.allowed = status.definition().filters();
                 }),
                 done -> {
-                    consumer.isInCheck = false;
+                    consumer.isDelayed = false;
                     changed(consumer);
                 },
                 fault -> {
@@ -218,19 +235,44 @@ final class ConsumeFlow {
                         "too many unacknowledged messages of queue '" + queue + "' (expected: acknowledge some first)");
             } else if (got.message() == null) {
                 output.send(new Basic.GetEmpty(""));
-            } else if (output.isMuted()) {
-                member.giveBack(got.message());
-            } else if (!deliveries.answerGet(
-                    member, allowed(got.message(), member, status), !method.getNoAck(), QueueFlow.waitingIn(status))) {
-                return get(method, queue, member);
+                return CompletableFuture.completedStage(null);
             }
-            return CompletableFuture.completedStage(null);
+            GroupMessage message = allowed(got.message(), member, status);
+            return message.content()
+                    .find(connection.session().owner().executor())
+                    .whenComplete((found, fault) -> {
+                        if (fault != null) {
+                            member.giveBack(message);
+                        }
+                    })
+                    .thenCompose(found -> answer(method, member, message, found, status)
+                            ? CompletableFuture.completedStage(null)
+                            : get(method, queue, member));
         });
+    }
+
+    /** Returns false if the client needs another message. */
+    private boolean answer(
+            Basic.Get method,
+            QueueMember member,
+            GroupMessage message,
+            Optional<Message> found,
+            NamedQueues.Status status) {
+        if (output.isMuted()) {
+            member.giveBack(message);
+            return true;
+        }
+        if (found.isEmpty()) {
+            connection.services().meters().expired.increment();
+            member.acknowledge(message);
+            return false;
+        }
+        return deliveries.answerGet(member, message, found.get(), !method.getNoAck(), QueueFlow.waitingIn(status));
     }
 
     private GroupMessage allowed(GroupMessage message, QueueMember member, NamedQueues.Status queue) {
         try {
-            queues.access.receive(message.message().topic(), queue);
+            queues.access.receive(message.head().topic(), queue);
             return message;
         } catch (AmqpException e) {
             member.giveBack(message);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.AmqpMessage;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
 import org.jspecify.annotations.Nullable;
@@ -43,40 +44,41 @@ final class Deliveries {
         this.output = output;
     }
 
-    void deliver(QueueConsumer consumer, GroupMessage message) {
+    /** @param whole null if the broker has deleted the message */
+    void deliver(QueueConsumer consumer, GroupMessage message, @Nullable Message whole) {
         Sent sent = new Sent(message, consumer.member(), consumer, connection.nanoTime());
-        if (message.hasExpired()) { // it has waited for room at the client
+        if (whole == null || message.hasExpired()) { // it has waited for room at the client
             connection.services().meters().expired.increment();
             finish(sent, Outcome.ACKNOWLEDGED);
             return;
         }
-        AmqpMessage content = contentOf(message);
+        AmqpMessage content = contentOf(message, whole);
         Method method = new Basic.Deliver(
                 consumer.tag, lastTag + 1, message.isRedelivered(), content.exchange(), content.routingKey());
-        boolean unused = send(method, content, sent, consumer.acknowledges);
+        boolean unused = send(method, content, whole, sent, consumer.acknowledges);
     }
 
     /** Returns false if the message cannot be sent, and has become a dead letter. */
-    boolean answerGet(QueueMember member, GroupMessage message, boolean needsAnswer, int waiting) {
-        AmqpMessage content = contentOf(message);
+    boolean answerGet(QueueMember member, GroupMessage message, Message whole, boolean needsAnswer, int waiting) {
+        AmqpMessage content = contentOf(message, whole);
         Method method = new Basic.GetOk(
                 lastTag + 1, message.isRedelivered(), content.exchange(), content.routingKey(), waiting);
-        return send(method, content, new Sent(message, member, null, connection.nanoTime()), needsAnswer);
+        return send(method, content, whole, new Sent(message, member, null, connection.nanoTime()), needsAnswer);
     }
 
-    private AmqpMessage contentOf(GroupMessage message) {
+    private AmqpMessage contentOf(GroupMessage message, Message whole) {
         return connection
                 .host()
-                .toSend(DeniedReplies.redirect(message, connection.queues().access), System.currentTimeMillis());
+                .toSend(message, DeniedReplies.redirect(whole, connection.queues().access), System.currentTimeMillis());
     }
 
-    private boolean send(Method method, AmqpMessage content, Sent sent, boolean needsAnswer) {
-        if (!output.send(method, content)) {
+    private boolean send(Method method, AmqpMessage content, Message whole, Sent sent, boolean needsAnswer) {
+        if (!output.deliver(method, content.properties(), whole, sent.message.source())) {
             finish(sent, Outcome.TOO_LARGE);
             return false;
         }
         lastTag++;
-        connection.session().delivered(sent.message.message(), needsAnswer);
+        connection.session().delivered(whole, needsAnswer);
         if (needsAnswer) {
             unanswered.put(lastTag, sent);
             ofConsumers += sent.consumer == null ? 0 : 1;

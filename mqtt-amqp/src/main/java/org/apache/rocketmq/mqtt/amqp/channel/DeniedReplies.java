@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.amqp.channel;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
-import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 
 /**
  * Replaces a reply address to which the consumer may not publish. The refusal of its answer would close its channel before
@@ -16,29 +15,19 @@ final class DeniedReplies {
 
     private DeniedReplies() {}
 
-    static GroupMessage redirect(GroupMessage request, Access access) {
-        PublishProperties sent = request.message().properties();
+    static Message redirect(Message request, Access access) {
+        PublishProperties sent = request.properties();
         if (sent.responseTopic() == null || access.mayPublish(sent.responseTopic())) {
             return request;
         }
-        Message changed = request.message()
-                .with(new PublishProperties(
-                        sent.isText(),
-                        sent.expiresAtMillis(),
-                        sent.contentType(),
-                        TOPIC,
-                        sent.correlationData(),
-                        sent.userProperties(),
-                        sent.hasPayloadFormat(),
-                        sent.receipt()));
-        return new GroupMessage(
-                request.group(),
-                request.packetId(),
-                request.qos(),
-                request.source(),
-                changed,
-                request.expiresAtMillis(),
-                request.isRedelivered(),
-                request.storedAtMillis());
+        return request.with(new PublishProperties(
+                sent.isText(),
+                sent.expiresAtMillis(),
+                sent.contentType(),
+                TOPIC,
+                sent.correlationData(),
+                sent.userProperties(),
+                sent.hasPayloadFormat(),
+                sent.receipt()));
     }
 }

@@ -43,8 +43,8 @@ final class QueueConsumer {
     /** The filters of the queue when the rules last allowed them. */
     List<TopicFilter> allowed = List.of();
 
-    /** Whether the next message waits for the rules. */
-    boolean isInCheck;
+    /** Whether the next message waits for the rules, or for its payload. */
+    boolean isDelayed;
 
     /** @param onChange called when the consumer has a new message, or is dismissed */
     QueueConsumer(
@@ -109,7 +109,7 @@ final class QueueConsumer {
     /** The next message; null if there is none, or the client has its prefetch count. */
     @Nullable
     GroupMessage next() {
-        return isStarted && !isInCheck && held.size() - waiting.size() < member.window() ? waiting.peek() : null;
+        return isStarted && !isDelayed && held.size() - waiting.size() < member.window() ? waiting.peek() : null;
     }
 
     void removeNext() {

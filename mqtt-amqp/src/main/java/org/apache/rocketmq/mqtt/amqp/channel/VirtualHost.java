@@ -23,8 +23,8 @@ public interface VirtualHost {
         return MessageMapping.toMessage(sent, publisher, nowMillis);
     }
 
-    default AmqpMessage toSend(GroupMessage message, long nowMillis) {
-        return MessageMapping.toAmqp(message.message(), message.source(), nowMillis);
+    default AmqpMessage toSend(GroupMessage message, Message whole, long nowMillis) {
+        return MessageMapping.toAmqp(whole, message.source(), nowMillis);
     }
 
     /** The bindings of a queue that is consumed without a declaration; empty if it needs one. */

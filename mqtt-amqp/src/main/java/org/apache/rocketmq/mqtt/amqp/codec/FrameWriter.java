@@ -11,8 +11,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the frames of one connection, and flushes them together after the present task. Event loop only. */
@@ -27,6 +31,10 @@ public final class FrameWriter {
     private final FrameBuffer frames = new FrameBuffer();
     private final DataOutputStream fields = new DataOutputStream(frames);
     private int maxPayload = MIN_FRAME_SIZE - FrameDecoder.FRAME_OVERHEAD;
+
+    /** Null until the connection is open. */
+    private @Nullable ClientOutput output;
+
     private boolean willFlush;
     private boolean hasWritten;
 
@@ -36,6 +44,10 @@ public final class FrameWriter {
 
     public void tune(int frameSize) {
         maxPayload = frameSize - FrameDecoder.FRAME_OVERHEAD;
+    }
+
+    public void use(ClientOutput ofSocket) {
+        output = ofSocket;
     }
 
     public boolean isWritable() {
@@ -72,14 +84,41 @@ public final class FrameWriter {
 
     /** Returns false, and sends nothing, if the properties do not fit into a frame: AMQP cannot split them. */
     public boolean send(int channel, Method method, AMQP.@Nullable BasicProperties properties, byte[] body) {
+        if (!addHead(channel, method, properties, body.length)) {
+            return false;
+        }
+        addBody(channel, body);
+        added();
+        return true;
+    }
+
+    /** Like {@link #send}, for a stored message. A large body is not copied, but framed as the socket takes it. */
+    public boolean deliver(
+            int channel, Method method, AMQP.BasicProperties properties, Message message, Delivery.Queued source) {
+        ClientOutput pieces = Objects.requireNonNull(output);
+        if (!pieces.isLarge(message.payload().size())) {
+            return send(channel, method, properties, message.payload().bytes());
+        }
+        if (!addHead(channel, method, properties, message.payload().size())) {
+            return false;
+        }
+        pieces.writeLarge(frames.take(socket.alloc()), message, source, (out, body, from, length) -> {
+            for (int at = from; at < from + length; at += maxPayload) {
+                int size = Math.min(maxPayload, from + length - at);
+                out.writeByte(AMQP.FRAME_BODY).writeShort(channel).writeInt(size);
+                out.writeBytes(body, at, size).writeByte(AMQP.FRAME_END);
+            }
+        });
+        added();
+        return true;
+    }
+
+    private boolean addHead(int channel, Method method, AMQP.@Nullable BasicProperties properties, int bodySize) {
         int complete = frames.size();
         try {
             addMethod(channel, method);
-            if (properties != null) {
-                if (addHeader(channel, properties, body.length) > maxPayload) {
-                    return false;
-                }
-                addBody(channel, body);
+            if (properties != null && addHeader(channel, properties, bodySize) > maxPayload) {
+                return false;
             }
             complete = frames.size();
         } catch (IOException e) {
@@ -87,7 +126,6 @@ public final class FrameWriter {
         } finally {
             frames.truncate(complete);
         }
-        added();
         return true;
     }
 

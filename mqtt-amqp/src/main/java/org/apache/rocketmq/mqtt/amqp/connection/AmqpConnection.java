@@ -31,6 +31,7 @@ import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
+import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.apache.rocketmq.mqtt.cs.session.DisconnectReason;
 import org.apache.rocketmq.mqtt.cs.session.ServiceSession;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
     private State state = State.OPEN;
     private int ticksInState;
     private @Nullable Future<?> timer;
+    private @Nullable ClientOutput output;
 
     /** Why the connection ends; the first cause counts. */
     private @Nullable DisconnectReason reason;
@@ -82,6 +84,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         ctx.channel().config().setAutoClose(false); // after a failed write, the socket may still have messages to read
+        output = new ClientOutput(ctx.channel(), session.outputs(), frames -> false);
+        ctx.pipeline().addBefore(ctx.name(), "output", output);
+        writer.use(output);
         session.start(heartbeat.seconds);
         context.services().meters().connections.up();
         timer = ctx.executor()
@@ -106,7 +111,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
             // Deliveries stop at the high water mark, after one more message. What exceeds that are unread answers.
             long unread = ctx.channel().unsafe().outboundBuffer() == null
                     ? 0
-                    : ctx.channel().bytesBeforeWritable();
+                    : ctx.channel().bytesBeforeWritable()
+                            + Objects.requireNonNull(output).queuedBytes();
             if (unread
                     > 2L
                             * (session.settings().writeBufferHigh()

@@ -24,9 +24,8 @@ final class ApsaraHost implements VirtualHost {
     }
 
     @Override
-    public AmqpMessage toSend(GroupMessage message, long nowMillis) {
-        return ApsaraMapping.toAmqp(
-                message.message(), MessageMapping.idOf(message.source()), message.storedAtMillis(), nowMillis);
+    public AmqpMessage toSend(GroupMessage message, Message whole, long nowMillis) {
+        return ApsaraMapping.toAmqp(whole, MessageMapping.idOf(message.source()), message.storedAtMillis(), nowMillis);
     }
 
     @Override

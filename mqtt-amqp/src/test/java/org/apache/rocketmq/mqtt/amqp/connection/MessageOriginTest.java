@@ -14,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.junit.jupiter.api.Test;
 
@@ -35,17 +36,18 @@ final class MessageOriginTest extends WireTestBase {
 
     @Test
     void theSdkOfApsaraMqGetsTheStoredTime() {
+        Message whole = new Message(new TopicName("a/b"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null);
         GroupMessage message = new GroupMessage(
                 new SessionStore.Claim(QueueIds.sessionOf("a"), 1),
                 1,
                 Qos.AT_LEAST_ONCE,
                 new Delivery.Queued(new QueueName("%LMQ%a"), "broker-a", 3, 4_711),
-                new Message(new TopicName("a/b"), Payload.EMPTY, Qos.AT_LEAST_ONCE, false, null),
+                new FakePorts().newCache().keepRetained(whole),
                 0,
                 false,
                 5_000);
 
-        BasicProperties sent = new ApsaraHost().toSend(message, 9_000).properties();
+        BasicProperties sent = new ApsaraHost().toSend(message, whole, 9_000).properties();
 
         assertThat(sent.getHeaders()).containsEntry("bornTime", "5000");
         assertThat(sent.getMessageId()).isEqualTo("broker-a-4711");

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Progress;
+import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -30,7 +31,11 @@ public record InflightReader(LightQueues queues) {
             @Nullable String topic,
             @Nullable Integer payloadBytes,
             @Nullable Instant storedAt,
-            @Nullable Instant sentAt) {}
+            @Nullable Instant sentAt) {
+        InflightMessage withSize(int bytes) {
+            return new InflightMessage(packetId, qos, state, topic, bytes, storedAt, sentAt);
+        }
+    }
 
     /** Never fails. */
     CompletionStage<List<InflightMessage>> read(List<Delivery> deliveries, Map<Integer, Long> sentAtMillis) {
@@ -43,7 +48,8 @@ public record InflightReader(LightQueues queues) {
 
     private CompletionStage<InflightMessage> read(Delivery delivery, @Nullable Instant sentAt) {
         if (delivery.source() instanceof Delivery.Held held) {
-            return CompletableFuture.completedStage(message(delivery, sentAt, held.message(), null));
+            return CompletableFuture.completedStage(
+                    message(delivery, sentAt, held.message(), null).withSize(RetainedReference.payloadSize(held)));
         }
         return queues.read((Delivery.Queued) delivery.source())
                 .thenApply(found -> message(

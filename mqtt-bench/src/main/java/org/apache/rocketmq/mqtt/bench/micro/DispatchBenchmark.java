@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -20,6 +21,9 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
+import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.FrameCache;
 import org.apache.rocketmq.mqtt.cs.session.MqttOutlet;
@@ -84,6 +88,12 @@ public class DispatchBenchmark extends MicroBenchmark {
                 store,
                 store,
                 new InMemoryMetadata(routes),
+                new MessageCache(
+                        store,
+                        DevicePorts.NONE.replays(),
+                        new InMemoryMetadata(routes),
+                        () -> true,
+                        new CountingMeters()),
                 Tracer.NONE,
                 new DeliveryMeters(new CountingMeters()),
                 loop.eventLoop());
@@ -97,7 +107,12 @@ public class DispatchBenchmark extends MicroBenchmark {
                 }
             };
             channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
-            MqttOutlet outlet = new MqttOutlet(channel, frameCache, null, false);
+            ClientOutput output = new ClientOutput(
+                    channel,
+                    new OutputScheduler(delivery.cache(), channel.eventLoop(), new CountingMeters()),
+                    packet -> false);
+            channel.pipeline().addLast(output);
+            MqttOutlet outlet = new MqttOutlet(channel, output, frameCache, null, false);
             Receiver receiver = outlet.receiver(new ClientId("c" + i), settings, Integer.MAX_VALUE);
             subscribers[i] =
                     new SessionDelivery(delivery, new ChannelOwner(channel), outlet, receiver, SessionWriter.NONE);

@@ -80,6 +80,11 @@ public final class MessageWindow {
         return weight;
     }
 
+    /** The weight of all messages that the window keeps in memory, including removed ones. */
+    public long weightInMemory() {
+        return weight + removedWeight;
+    }
+
     /**
      * The messages that a reader of the whole window may take next, although their queue offsets are not known yet: see
      * {@link UnreadMessages}. In this inner window, the offset of a message is its number. A reader that has taken a

@@ -52,7 +52,7 @@ public enum PacketType {
         this.parser = parser;
     }
 
-    static PacketType of(int number) {
+    public static PacketType of(int number) {
         return BY_NUMBER[number];
     }
 

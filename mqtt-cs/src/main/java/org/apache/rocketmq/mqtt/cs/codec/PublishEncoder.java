@@ -100,17 +100,42 @@ public final class PublishEncoder {
      * @param shared end of the packet, if other sessions get the message too; it stays the property of the caller
      */
     public ByteBuf encode(Message message, Head head, @Nullable PublishTail shared, ByteBufAllocator allocator) {
+        if (shared == null) {
+            int tail = PublishTail.sizeOfProperties(message.properties())
+                    + message.payload().size();
+            ByteBuf out = encodeUpToTail(message, head, tail, tail, allocator);
+            PublishTail.write(out, message);
+            return out;
+        }
+        boolean joinsTail = shared.size() > PublishFrame.MAX_COPIED;
+        ByteBuf out = encodeUpToTail(message, head, shared.size(), joinsTail ? 0 : shared.size(), allocator);
+        return joinsTail
+                ? allocator.compositeDirectBuffer(2).addComponents(true, out, shared.share())
+                : shared.copyTo(out);
+    }
+
+    /** Encodes a packet up to its payload. */
+    public ByteBuf encodeHead(Message message, Head head, ByteBufAllocator allocator) {
+        int properties = PublishTail.sizeOfProperties(message.properties());
+        ByteBuf out =
+                encodeUpToTail(message, head, properties + message.payload().size(), properties, allocator);
+        PublishTail.writeProperties(out, message.properties());
+        return out;
+    }
+
+    /** @param room how many bytes of the tail the caller adds to the buffer */
+    private ByteBuf encodeUpToTail(Message message, Head head, int tail, int room, ByteBufAllocator allocator) {
         String topic = message.topic().value();
         Integer known = maxAliases == 0 ? null : aliases.get(topic);
         int alias = known == null ? newAlias(message, head) : known;
         int topicLength = known == null ? ByteBufUtil.utf8Bytes(topic) : 0;
         int payload = message.payload().size();
-        int tail = shared == null ? PublishTail.sizeOfProperties(message.properties()) + payload : shared.size();
+
         int properties =
                 sizeOfOwnProperties(message, head.identifiers()) + (alias == 0 ? 0 : ALIAS_SIZE) + tail - payload;
         int length = length(topicLength, head.qos(), properties) + payload;
-        boolean joinsTail = shared != null && tail > PublishFrame.MAX_COPIED;
-        ByteBuf out = allocator.directBuffer(1 + FixedHeader.sizeOfLength(length) + length - (joinsTail ? tail : 0));
+
+        ByteBuf out = allocator.directBuffer(1 + FixedHeader.sizeOfLength(length) + length - tail + room);
         out.writeByte(PublishFrame.firstByte(head.qos(), head.dup(), head.retain()));
         FixedHeader.writeLength(out, length);
         out.writeShort(topicLength);
@@ -122,13 +147,7 @@ public final class PublishEncoder {
         }
         FixedHeader.writeLength(out, properties);
         writeOwnProperties(out, message, head.identifiers(), alias);
-        if (shared == null) {
-            PublishTail.write(out, message);
-            return out;
-        }
-        return joinsTail
-                ? allocator.compositeDirectBuffer(2).addComponents(true, out, shared.share())
-                : shared.copyTo(out);
+        return out;
     }
 
     /**

@@ -40,18 +40,31 @@ public final class PublishFrame implements SharedBytes {
      * @param retain whether it is a retained message for a new subscription [MQTT-3.3.1-8]
      */
     public static PublishFrame of(Message message, Qos qos, boolean dup, boolean retain, ByteBufAllocator allocator) {
+        PublishFrame head =
+                head(message, qos, dup, retain, allocator, message.payload().size());
+        head.frame.writeBytes(message.payload().bytes());
+        return head;
+    }
+
+    /** The packet up to its payload, with room for so many further bytes. */
+    public static PublishFrame head(
+            Message message, Qos qos, boolean dup, boolean retain, ByteBufAllocator allocator, int room) {
         String topic = message.topic().value();
         int topicLength = ByteBufUtil.utf8Bytes(topic);
         int idLength = qos == Qos.AT_MOST_ONCE ? 0 : 2;
         int length = 2 + topicLength + idLength + message.payload().size();
-        ByteBuf out = allocator.directBuffer(1 + FixedHeader.sizeOfLength(length) + length);
+        ByteBuf out = allocator.directBuffer(1
+                + FixedHeader.sizeOfLength(length)
+                + length
+                - message.payload().size()
+                + room);
         out.writeByte(firstByte(qos, dup, retain));
         FixedHeader.writeLength(out, length);
         out.writeShort(topicLength);
         ByteBufUtil.writeUtf8(out, topic);
         int idIndex = out.writerIndex();
         out.writeZero(idLength);
-        out.writeBytes(message.payload().bytes());
+
         return new PublishFrame(out, idIndex);
     }
 

@@ -42,7 +42,11 @@ public final class PublishTail implements SharedBytes {
 
     /** Writes the properties and the payload unchanged [MQTT5-3.3.2-4] [MQTT5-3.3.2-15] [MQTT5-3.3.2-16] [MQTT5-3.3.2-20]. */
     static void write(ByteBuf out, Message message) {
-        PublishProperties properties = message.properties();
+        writeProperties(out, message.properties());
+        out.writeBytes(message.payload().bytes());
+    }
+
+    static void writeProperties(ByteBuf out, PublishProperties properties) {
         if (properties.hasPayloadFormat()) {
             out.writeByte(Property.PAYLOAD_FORMAT.identifier).writeBoolean(properties.isText());
         }
@@ -65,7 +69,6 @@ public final class PublishTail implements SharedBytes {
             FixedHeader.writeText(out, each.name());
             FixedHeader.writeText(out, each.value());
         }
-        out.writeBytes(message.payload().bytes());
     }
 
     @Override

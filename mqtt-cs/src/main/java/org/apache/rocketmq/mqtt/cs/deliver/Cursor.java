@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -272,13 +273,6 @@ final class Cursor {
         }
     }
 
-    /** The fetched messages cannot be sent now. They stay only while the event loop has memory for them. */
-    void rest() {
-        if (slice != null && !slice.reserve()) {
-            slice = null;
-        }
-    }
-
     private void dropSlice() {
         if (slice != null) {
             slice.release();
@@ -332,9 +326,14 @@ final class Cursor {
      * session stops for each request, and its window often has room for only one message.
      */
     void fetch(int maxCount, long maxBytes) {
-        int wanted = context.loop.slices.hasRoomFor((long) MAX_PER_FETCH * lastMessageSize) ? MAX_PER_FETCH : maxCount;
+        MemoryBudget budget = context.loop.cache.budget();
+        int wanted = budget.isScarce() ? maxCount : MAX_PER_FETCH;
         int count = (int) Math.max(1, Math.min(Math.min(MAX_PER_FETCH, wanted), maxBytes / lastMessageSize));
-        request(() -> queue.fetch(offset, count), this::fetched, State.LOCATED);
+        long first = offset;
+        request(
+                () -> queue.fetch(first, count).thenApply(found -> keep(found, first, budget)),
+                this::fetched,
+                State.LOCATED);
     }
 
     /** See {@link SharedQueue#expectSkips}. */
@@ -372,13 +371,17 @@ final class Cursor {
         request(() -> queue.skip(offset, queue.window().first(), unwanted), move, State.LOCATED);
     }
 
-    private void fetched(Slice found) {
-        if (found.next() <= offset) {
-            retryLater(State.LOCATED, new IllegalStateException("nothing at or behind offset " + offset));
-        } else {
-            slice = new FetchedMessages(found, context.loop.slices);
-            continueAt(offset);
+    /** On the thread that has read the messages, so that they count at once. */
+    private static FetchedMessages keep(Slice found, long first, MemoryBudget budget) {
+        if (found.next() <= first) {
+            throw new IllegalStateException("nothing at or behind offset " + first);
         }
+        return new FetchedMessages(found, budget);
+    }
+
+    private void fetched(FetchedMessages found) {
+        slice = found;
+        continueAt(offset);
     }
 
     private <T> void request(Supplier<CompletionStage<T>> call, Consumer<T> onAnswer, State afterFailure) {
@@ -389,6 +392,8 @@ final class Cursor {
                 answer -> {
                     if (state == State.READING) {
                         onAnswer.accept(answer);
+                    } else if (answer instanceof FetchedMessages unwanted) {
+                        unwanted.release();
                     }
                 },
                 fault -> retryLater(afterFailure, fault));

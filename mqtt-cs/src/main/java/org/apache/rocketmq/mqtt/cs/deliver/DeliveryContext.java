@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 
 /** What all parts of the delivery to one session use. It refers to none of them. Event loop only. */
@@ -26,14 +26,14 @@ final class DeliveryContext {
 
     DeliveryContext(
             EventLoopDelivery loop, SessionOwner owner, Outlet outlet, Receiver receiver, SessionWriter writer) {
-        Tracer tracer = receiver.isClient() ? loop.tracer : Tracer.NONE;
+
         this.loop = loop;
         this.meters = loop.meters;
         this.owner = owner;
         this.receiver = receiver;
         this.writer = writer;
         this.receipts = new ReceiptReporter(loop, receiver);
-        this.output = new SessionOutput(outlet, receiver, writer, receipts, meters, tracer);
+        this.output = new SessionOutput(loop, owner, outlet, receiver, writer, receipts);
         this.omissions = new Omissions(outlet, receiver, meters, loop.tracer);
     }
 
@@ -45,6 +45,11 @@ final class DeliveryContext {
     /** See {@link PortCall#call}. */
     <T> void call(Supplier<CompletionStage<T>> port, Consumer<? super T> onSuccess, Consumer<Throwable> onFailure) {
         PortCall.call(owner, port, onSuccess, onFailure);
+    }
+
+    /** See {@link CachedMessage#read}. */
+    void reread(CachedMessage evicted, Runnable then) {
+        evicted.read(loop.executor, () -> !isClosed(), () -> PortCall.run(then, owner));
     }
 
     /** Runs a task after the present one of the event loop. Safe for any thread. */

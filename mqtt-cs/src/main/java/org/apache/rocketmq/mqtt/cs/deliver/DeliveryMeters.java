@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.Arrays;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -16,6 +17,7 @@ public final class DeliveryMeters {
     final Counter replayed;
     final Counter replayWaits;
     final Counter expiredAtBroker;
+    final Counter retainedReplaced;
     final Counter missedWhileAway;
     public final Counter expired;
     final Counter tooLarge;
@@ -44,6 +46,7 @@ public final class DeliveryMeters {
         replayWaits = meters.counter("mqtt_replay_waits");
         early = meters.counter("mqtt_deliver_from_memory");
         expiredAtBroker = meters.discard("expired_at_broker");
+        retainedReplaced = meters.discard("retained_replaced");
         missedWhileAway = meters.discard("qos0_while_away");
         expired = meters.discard("message_expired");
         tooLarge = meters.discard("larger_than_client_accepts");
@@ -71,5 +74,10 @@ public final class DeliveryMeters {
 
     public Counter delivered(Qos qos) {
         return delivered.get(qos.level());
+    }
+
+    /** Counts a message that its store does not have any more. */
+    Counter gone(Delivery.Source source) {
+        return source instanceof Delivery.Held ? retainedReplaced : expiredAtBroker;
     }
 }

@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.common.port.RetryStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
 /**
  * What the sessions of one event loop share for the delivery of messages, such as one {@link QueueWatch} for each light
@@ -31,7 +32,7 @@ public final class EventLoopDelivery {
     final Tracer tracer;
     final Replays replays;
     final ReceiptReporter.Sink receipts;
-    final SliceMemory slices = new SliceMemory();
+    final MessageCache cache;
     final SessionScheduler scheduler;
     final Map<QueueName, QueueWatch> watches = new HashMap<>();
     /** Any thread adds to it; each watch at most once. */
@@ -43,12 +44,14 @@ public final class EventLoopDelivery {
             LightQueues queues,
             RetryStore retries,
             SessionStore sessions,
+            MessageCache cache,
             Tracer tracer,
             DeliveryMeters meters,
             EventExecutor executor) {
         this(
                 settings,
-                new Stores(queues, retries, sessions, DevicePorts.NONE.replays(), (client, message, outcome) -> {}),
+                new Stores(
+                        queues, retries, sessions, DevicePorts.NONE.replays(), (client, message, outcome) -> {}, cache),
                 tracer,
                 meters,
                 executor);
@@ -59,7 +62,8 @@ public final class EventLoopDelivery {
             RetryStore retries,
             SessionStore sessions,
             Replays replays,
-            ReceiptReporter.Sink receipts) {}
+            ReceiptReporter.Sink receipts,
+            MessageCache cache) {}
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
@@ -72,8 +76,13 @@ public final class EventLoopDelivery {
         this.sessions = stores.sessions;
         this.replays = stores.replays;
         this.receipts = stores.receipts;
+        this.cache = stores.cache;
         this.tracer = tracer;
         this.scheduler = new SessionScheduler(executor);
+    }
+
+    public MessageCache cache() {
+        return cache;
     }
 
     public DeliveryMeters meters() {

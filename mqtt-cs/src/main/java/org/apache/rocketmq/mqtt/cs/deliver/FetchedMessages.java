@@ -2,53 +2,46 @@
 package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that one {@link Cursor} has fetched, because it is behind the shared window. Event loop only. */
+/**
+ * The messages that one {@link Cursor} has fetched, because it is behind the shared window. If the memory budget evicts
+ * them, the cursor fetches again. Any thread creates and evicts them; only the event loop reads them.
+ */
 final class FetchedMessages {
-
-    private final Slice slice;
-    private final SliceMemory memory;
+    private final MemoryBudget.Entry cached;
+    private volatile @Nullable Slice slice;
     private int next;
-    private long reservedBytes;
 
-    FetchedMessages(Slice slice, SliceMemory memory) {
+    FetchedMessages(Slice slice, MemoryBudget budget) {
         this.slice = slice;
-        this.memory = memory;
+        this.cached = budget.newEntry(() -> this.slice = null);
+        cached.resize(slice.messages().stream().mapToLong(StoredMessage::weight).sum());
+        budget.trim();
     }
 
     /** The first entry at or behind a queue offset; null if there is none. The offsets of the calls must not fall. */
     @Nullable
     StoredMessage firstFrom(long offset) {
-        List<StoredMessage> messages = slice.messages();
+        Slice present = slice;
+        List<StoredMessage> messages = present == null ? List.of() : present.messages();
         while (next < messages.size() && messages.get(next).offset() < offset) {
             next++;
+            cached.touch();
         }
         return next < messages.size() ? messages.get(next) : null;
     }
 
-    /** The queue offset behind these messages. */
+    /** The queue offset behind these messages; -1 if they are evicted. */
     long end() {
-        return slice.next();
-    }
-
-    /** Reserves memory to keep the messages while they cannot be sent. Returns false if the event loop has none. */
-    boolean reserve() {
-        if (reservedBytes == 0) {
-            long bytes =
-                    slice.messages().stream().mapToLong(StoredMessage::weight).sum();
-            if (!memory.reserve(bytes)) {
-                return false;
-            }
-            reservedBytes = bytes;
-        }
-        return true;
+        Slice present = slice;
+        return present == null ? -1 : present.next();
     }
 
     void release() {
-        memory.release(reservedBytes);
-        reservedBytes = 0;
+        cached.resize(0);
     }
 }

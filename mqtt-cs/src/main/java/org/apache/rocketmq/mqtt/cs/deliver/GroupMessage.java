@@ -6,6 +6,7 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 
 /**
  * A message that the session of a shared group has received, for one member of the group.
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
  * @param group claim of the group's session
  * @param packetId packet id in the group's session; 0 for QoS 0
  * @param source identifies the message in its group
+ * @param content released by the group, not by its members
  * @param expiresAtMillis until when a member may be sent the message, see {@link Expiry}
  * @param isRedelivered whether a member may have had the message before
  * @param storedAtMillis when the broker stored the message; 0 if that is not known
@@ -22,23 +24,22 @@ public record GroupMessage(
         int packetId,
         Qos qos,
         Delivery.Queued source,
-        Message message,
+        CachedMessage content,
         long expiresAtMillis,
         boolean isRedelivered,
         long storedAtMillis) {
 
-    public GroupMessage(
-            Claim group, int packetId, Qos qos, Delivery.Queued source, Message message, long expiresAtMillis) {
-        this(group, packetId, qos, source, message, expiresAtMillis, false, 0);
+    /** The message, perhaps without its payload. */
+    public Message head() {
+        return content.head();
     }
 
-    /** A message that expires as its publisher chose. */
-    public GroupMessage(Claim group, int packetId, Qos qos, Delivery.Queued source, Message message) {
-        this(group, packetId, qos, source, message, message.properties().expiresAtMillis());
+    public GroupMessage with(CachedMessage other) {
+        return new GroupMessage(group, packetId, qos, source, other, expiresAtMillis, isRedelivered, storedAtMillis);
     }
 
     public GroupMessage redelivered() {
-        return new GroupMessage(group, packetId, qos, source, message, expiresAtMillis, true, storedAtMillis);
+        return new GroupMessage(group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis);
     }
 
     public boolean hasExpired() {

@@ -12,9 +12,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
+import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Delivery.Source;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.Gauge;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +35,8 @@ final class Inflight {
     /** Most overdue and most moved messages, as a multiple of the window. */
     private static final int OVERDUE_WINDOWS = 8;
 
-    /** Most bytes of messages that are kept in memory while they are in flight. One larger message is allowed. */
-    private static final int MAX_BYTES_IN_MEMORY = 512 << 10;
+    /** Most payload bytes of retained messages in flight, which the next connection reads together. One larger message is allowed. */
+    private static final int MAX_RETAINED_BYTES = 512 << 10;
 
     private final IntObjectHashMap<Sent> deliveries = new IntObjectHashMap<>(4);
     private final IntObjectHashMap<Delivery> overdue = new IntObjectHashMap<>(1);
@@ -46,8 +48,10 @@ final class Inflight {
     private final int window;
     private final int maxOverdue;
     private final Gauge gauge;
+    private final MemoryBudget budget;
     private int lastId;
     private long bytesInMemory;
+    private long retainedBytes;
     private long lastNumber;
     /** The highest number of a message that the client has acknowledged. */
     private long acknowledgedNumber;
@@ -61,7 +65,8 @@ final class Inflight {
     private record Sent(Delivery delivery, long atMillis, long number) {}
 
     /** @param window most messages in flight, 1..65535 */
-    Inflight(int window, Gauge gauge) {
+    Inflight(int window, Gauge gauge, MemoryBudget budget) {
+        this.budget = budget;
         this.window = window;
         this.maxOverdue = Math.min(OVERDUE_WINDOWS * window, (LAST_PACKET_ID - window) / 2 - 1); // some ids stay free
         this.gauge = gauge;
@@ -94,7 +99,7 @@ final class Inflight {
     private void put(Delivery delivery, long sentAtMillis) {
         deliveries.put(keyOf(delivery.packetId()), new Sent(delivery, sentAtMillis, ++lastNumber));
         lastId = delivery.packetId();
-        bytesInMemory += sizeInMemory(delivery);
+        countMemory(delivery, 1);
         gauge.up();
     }
 
@@ -106,8 +111,12 @@ final class Inflight {
         return 2 * packetId;
     }
 
-    private static long sizeInMemory(Delivery delivery) {
-        return delivery.source() instanceof Delivery.Held held ? held.message().weight() : 0;
+    private void countMemory(Delivery delivery, long sign) {
+        if (delivery.source() instanceof Delivery.Held held) {
+            retainedBytes += sign * RetainedReference.payloadSize(held);
+            bytesInMemory += sign * held.message().weight();
+            budget.add(Use.SESSIONS, sign * held.message().weight());
+        }
     }
 
     int size() {
@@ -120,8 +129,10 @@ final class Inflight {
         return sent == null ? null : sent.delivery;
     }
 
-    boolean hasMemoryFor(Message message) {
-        return bytesInMemory == 0 || bytesInMemory + message.weight() <= MAX_BYTES_IN_MEMORY;
+    boolean hasMemoryFor(Delivery.Held held) {
+        return bytesInMemory == 0
+                || (bytesInMemory + held.message().weight() <= budget.allowance(Use.SESSIONS)
+                        && retainedBytes + RetainedReference.payloadSize(held) <= MAX_RETAINED_BYTES);
     }
 
     /** @return false if no message has the packet id */
@@ -130,7 +141,7 @@ final class Inflight {
         if (removed == null) {
             return false;
         }
-        bytesInMemory -= sizeInMemory(removed.delivery);
+        countMemory(removed.delivery, -1);
         gauge.down();
         overdue.remove(packetId);
         return true;
@@ -257,8 +268,8 @@ final class Inflight {
 
     void clear() {
         gauge.add(-deliveries.size());
+        deliveries.values().forEach(sent -> countMemory(sent.delivery, -1));
         deliveries.clear();
-        bytesInMemory = 0;
         overdue.clear();
         moved.clear();
     }

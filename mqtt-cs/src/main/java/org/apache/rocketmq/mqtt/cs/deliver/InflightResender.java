@@ -7,16 +7,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
-import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Sends the in-flight messages of a resumed session again, in the order in which they were first sent [MQTT-4.4.0-1]
  * [MQTT-4.6.0-1], before any new message. A message that cannot be read at the first attempt is retried later and does
  * not delay the others. If the client accepts fewer messages than were in flight, the rest waits for acknowledgements,
- * and new messages of QoS 1 and 2 wait behind it.
+ * and new messages of QoS 1 and 2 wait behind it. So they do while its socket is full.
  *
  * <p>Event loop only; done when all messages are sent or the session ends.
  */
@@ -37,10 +37,11 @@ final class InflightResender {
     private final Inflight inflight;
     private final Options options;
     private final Consumer<Delivery> onDropped;
+    private final Runnable onRoom;
     /** Messages that are not sent again yet. */
     private final List<Delivery> pending = new ArrayList<>();
     /** Answers of the store by packet id. Empty if the broker has deleted the message. */
-    private final Map<Integer, Optional<StoredMessage>> found = new HashMap<>();
+    private final Map<Integer, Optional<Found>> found = new HashMap<>();
 
     /** How many messages may be sent before the client acknowledges one [MQTT5-3.3.4-9]. */
     private final int window;
@@ -49,10 +50,14 @@ final class InflightResender {
     private boolean sending;
     private boolean waitsForRetry;
     private boolean waitsForWindow;
+    private boolean waitsForOutlet;
+    private boolean waitsForPayload;
     /** Called once, when every message that could be read was sent, or the window is full. */
     private @Nullable Runnable onFirstAttempt;
 
     private Duration retryDelay;
+
+    private record Found(CachedMessage content, long storedAtMillis) {}
 
     interface Options {
         /** The message as its subscription shows it. Called once for each message, in their order. */
@@ -63,7 +68,13 @@ final class InflightResender {
     }
 
     /** @param onDropped gets a message that the broker has deleted, or that is too large for this connection */
-    InflightResender(DeliveryContext context, Inflight inflight, Options options, Consumer<Delivery> onDropped) {
+    InflightResender(
+            DeliveryContext context,
+            Inflight inflight,
+            Options options,
+            Consumer<Delivery> onDropped,
+            Runnable onRoom) {
+        this.onRoom = onRoom;
         this.context = context;
         this.inflight = inflight;
         this.options = options;
@@ -87,16 +98,23 @@ final class InflightResender {
     }
 
     private void readAll() {
-        reads = pending.size();
+        List<Delivery> unread = pending.stream()
+                .filter(each -> !found.containsKey(each.packetId()))
+                .toList();
+        reads = unread.size();
         if (reads == 0) {
             sendRead();
             return;
         }
-        for (Delivery delivery : List.copyOf(pending)) {
+        for (Delivery delivery : unread) {
             context.call(
                     () -> read(delivery),
                     message -> {
+                        forget(delivery);
                         found.put(delivery.packetId(), message);
+                        if (context.isClosed() || !inflight.isUnchanged(delivery)) {
+                            forget(delivery);
+                        }
                         readDone();
                     },
                     fault -> {
@@ -106,14 +124,27 @@ final class InflightResender {
         }
     }
 
-    private CompletionStage<Optional<StoredMessage>> read(Delivery delivery) {
-        if (delivery.source() instanceof Delivery.Queued queued) {
-            return ReplayFilter.isSourceOf(queued)
-                    ? context.loop.replays.read(queued)
-                    : context.loop.queues.read(queued);
+    private CompletionStage<Optional<Found>> read(Delivery delivery) {
+        MessageCache cache = context.loop.cache;
+        return cache.read(delivery.source())
+                .thenApply(read -> read.map(
+                        stored -> new Found(cache.keep(stored.message(), delivery.source()), stored.storedAtMillis())));
+    }
+
+    private void forget(Delivery delivery) {
+        Optional<Found> known = found.remove(delivery.packetId());
+        if (known != null) {
+            known.ifPresent(each -> each.content.release());
         }
-        return CompletableFuture.completedStage(
-                Optional.of(new StoredMessage(((Delivery.Held) delivery.source()).message(), 0, 0, 0)));
+    }
+
+    void close() {
+        List.copyOf(pending).forEach(this::forget);
+    }
+
+    /** Whether the next message could be sent, if the outlet had room and its payload were in memory. */
+    boolean isDelayed() {
+        return waitsForOutlet || waitsForPayload;
     }
 
     private void readDone() {
@@ -122,9 +153,9 @@ final class InflightResender {
         }
     }
 
-    /** The client has acknowledged a message. */
-    void windowMoved() {
-        if (waitsForWindow && !sending && !context.isClosed()) {
+    /** The client has acknowledged a message, or its outlet is writable again. */
+    void proceed() {
+        if ((waitsForWindow || waitsForOutlet) && !sending && !context.isClosed()) {
             sendRead();
         } else if (!sending) {
             pending.removeIf(this::isAcknowledged);
@@ -145,26 +176,27 @@ final class InflightResender {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void sendRead() {
-        sending = true;
-        waitsForWindow = false;
-        pending.removeIf(this::isAcknowledged);
-        for (Delivery delivery : List.copyOf(pending)) {
-            Optional<StoredMessage> message = found.get(delivery.packetId());
-            if (message == null) {
-                continue; // it could not be read
-            }
-            if (inflight.size() - pending.size() >= window) {
-                waitsForWindow = true;
-                break;
-            }
-            pending.remove(delivery);
-            found.remove(delivery.packetId());
-            if (inflight.isUnchanged(delivery)) {
-                message.ifPresentOrElse(known -> send(delivery, known), () -> expired(delivery));
-            }
+        if (waitsForPayload || context.isClosed()) {
+            return;
         }
+        sending = true;
+        do {
+            waitsForWindow = false;
+            waitsForOutlet = false;
+            pending.removeIf(this::isAcknowledged);
+            for (Delivery delivery : List.copyOf(pending)) {
+                Optional<Found> message = found.get(delivery.packetId()); // null if it could not be read
+                if (message != null && !trySend(delivery, message.orElse(null))) {
+                    break;
+                }
+            }
+            context.output.flush();
+        } while (waitsForOutlet && !context.output.isCongested());
         sending = false;
-        context.output.flush();
+        if (isDelayed()) {
+            return;
+        }
+        onRoom.run();
         Runnable then = onFirstAttempt;
         onFirstAttempt = null;
         if (then != null) {
@@ -183,17 +215,46 @@ final class InflightResender {
         }
     }
 
+    /** Returns false if this message and the later ones must wait. */
+    private boolean trySend(Delivery delivery, @Nullable Found message) {
+        waitsForWindow = inflight.size() - pending.size() >= window;
+        // a group is not writable before it has all its messages
+        waitsForOutlet = context.receiver.isClient() && context.output.isCongested();
+        if (waitsForWindow || waitsForOutlet) {
+            return false;
+        }
+        Message whole = message == null ? null : message.content.get();
+        if (whole == null && message != null && !message.content.isGone()) {
+            waitsForPayload = true;
+            context.reread(message.content, () -> {
+                waitsForPayload = false;
+                sendRead();
+            });
+            return false;
+        }
+        pending.remove(delivery);
+        if (inflight.isUnchanged(delivery)) {
+            if (message == null || whole == null) {
+                expired(delivery);
+            } else {
+                send(delivery, new StoredMessage(whole, 0, 0, message.storedAtMillis));
+            }
+        }
+        forget(delivery);
+        return true;
+    }
+
     /** The client may acknowledge what it received on its last connection. */
     private boolean isAcknowledged(Delivery delivery) {
         boolean isAcknowledged = !inflight.isUnchanged(delivery);
         if (isAcknowledged) {
-            found.remove(delivery.packetId());
+            forget(delivery);
         }
         return isAcknowledged;
     }
 
     private void expired(Delivery delivery) {
-        context.meters.expiredAtBroker.increment();
+        context.meters.gone(delivery.source()).increment();
         onDropped.accept(delivery);
     }
 

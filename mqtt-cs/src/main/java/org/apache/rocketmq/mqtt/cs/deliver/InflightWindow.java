@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
@@ -59,12 +59,15 @@ final class InflightWindow {
 
     /** How many more messages of QoS 1 or 2 may be sent. */
     int room() {
+        if (resender != null && resender.isDelayed()) {
+            return 0; // [MQTT-4.6.0-1]
+        }
         int unsent = resender != null && context.receiver.limitsResends() ? resender.unsent() : 0;
         return inflight == null ? size : inflight.room(unsent);
     }
 
     /** Whether a message may be sent that must stay in memory until it is acknowledged. */
-    boolean hasMemoryFor(Message message) {
+    boolean hasMemoryFor(Delivery.Held message) {
         return inflight == null || inflight.hasMemoryFor(message);
     }
 
@@ -107,7 +110,7 @@ final class InflightWindow {
     }
 
     private void resend(List<Delivery> deliveries, InflightResender.Options options, Runnable onSent) {
-        resender = new InflightResender(context, inflight(), options, this::drop);
+        resender = new InflightResender(context, inflight(), options, this::drop, onRoom);
         resender.start(deliveries, onSent);
     }
 
@@ -187,8 +190,24 @@ final class InflightWindow {
     private void drop(Delivery delivery) {
         context.omissions.reportNotRepeated(delivery);
         context.receipts.forget(delivery.packetId());
-        inflight().remove(delivery.packetId());
-        completed(delivery.packetId());
+        if (delivery.qos() == Qos.EXACTLY_ONCE
+                && delivery.source() instanceof Delivery.Held held
+                && RetainedReference.is(held)) {
+            // The client may have the message, and would ignore the next one with this packet id [MQTT-4.3.3-2].
+            pubRec(delivery.packetId(), () -> {
+                context.output.repeatRelease(delivery.packetId());
+                context.output.flush();
+            });
+        } else {
+            inflight().remove(delivery.packetId());
+            completed(delivery.packetId());
+        }
+    }
+
+    void writabilityChanged() {
+        if (resender != null) {
+            resender.proceed();
+        }
     }
 
     private void completed(int packetId) {
@@ -196,7 +215,7 @@ final class InflightWindow {
             context.writer.add(new SessionChange.Completed(packetId));
         }
         if (resender != null) {
-            resender.windowMoved();
+            resender.proceed();
         }
         onRoom.run();
     }
@@ -268,12 +287,15 @@ final class InflightWindow {
 
     Inflight inflight() {
         if (inflight == null) {
-            inflight = new Inflight(size, context.meters.inflight);
+            inflight = new Inflight(size, context.meters.inflight, context.loop.cache.budget());
         }
         return inflight;
     }
 
     void close() {
+        if (resender != null) {
+            resender.close();
+        }
         if (timeouts != null) {
             timeouts.close();
         }

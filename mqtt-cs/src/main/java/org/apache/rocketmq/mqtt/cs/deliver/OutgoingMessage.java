@@ -29,6 +29,11 @@ public record OutgoingMessage(
         boolean isRepeated,
         boolean hasOtherReaders) {
 
+    OutgoingMessage with(Message other) {
+        return new OutgoingMessage(
+                other, qos, packetId, source, options, storedAtMillis, expiresAtMillis, isRepeated, hasOtherReaders);
+    }
+
     /** The first attempt of a message that only this session gets. */
     static OutgoingMessage single(
             Message message, Qos qos, int packetId, Delivery.Source source, List<SubscriptionOptions> options) {

@@ -113,7 +113,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (merge.stopReason != MessageSource.StopReason.IDLE) {
             // A session that must wait still passes the messages that it got from memory: they are no backlog.
             StoredMessage unused = peek();
-            rest();
         }
         changed();
         merge.ready();
@@ -197,12 +196,6 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             cursor.fetch(room, context.output.writableBytes());
         }
         return room > 0;
-    }
-
-    void rest() {
-        if (cursor != null) {
-            cursor.rest();
-        }
     }
 
     private List<QueueSubscription> overlapping(StoredMessage stored) {

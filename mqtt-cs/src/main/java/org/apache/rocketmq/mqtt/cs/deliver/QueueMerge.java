@@ -121,7 +121,7 @@ final class QueueMerge extends MessageSource {
             }
         }
         if (!fetching.isEmpty()) {
-            fetching.forEach(QueueDelivery::rest);
+
             fetching.removeIf(queue -> !queue.isReading());
         }
         return delivered;

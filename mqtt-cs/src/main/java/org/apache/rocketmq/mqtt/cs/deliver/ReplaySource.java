@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter.QueueProgress;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ public final class ReplaySource extends MessageSource {
     private final InflightWindow window;
     private final SourceScheduler sources;
     private final ReplayFilter filter;
-    private final ArrayDeque<Entry> page = new ArrayDeque<>(0);
+    private final ArrayDeque<Unsent> page = new ArrayDeque<>(0);
     private final Map<String, QueueProgress> progress = new HashMap<>(2);
     private Qos granted = Qos.AT_MOST_ONCE;
     List<SubscriptionOptions> options = List.of();
@@ -53,6 +54,10 @@ public final class ReplaySource extends MessageSource {
     private boolean isReading;
     private boolean isConfirmed;
     private boolean isClosed;
+
+    private record Unsent(Delivery.Queued source, CachedMessage content, long storedAtMillis) {}
+
+    private record UnsentPage(List<Unsent> messages, StartPoint reached) {}
 
     ReplaySource(
             DeliveryContext context,
@@ -123,9 +128,9 @@ public final class ReplaySource extends MessageSource {
     int deliver(int max) {
         stopReason = StopReason.IDLE;
         int used = 0;
-        while (isConfirmed && !page.isEmpty()) {
-            Entry next = page.element();
-            Qos qos = next.message().message().qos().min(granted); // [MQTT-3.8.4-6]
+        while (isConfirmed && !isReading && !page.isEmpty()) {
+            Unsent next = page.element();
+            Qos qos = next.content.head().qos().min(granted); // [MQTT-3.8.4-6]
             if (used == max || !context.output.isWritable()) {
                 stopReason = StopReason.YIELDED;
                 return used;
@@ -133,20 +138,35 @@ public final class ReplaySource extends MessageSource {
                 stopReason = StopReason.WINDOW_FULL;
                 return used;
             }
-            send(page.remove(), qos);
+            sendNext(qos);
             used++;
         }
         readNext();
         return used;
     }
 
-    private void send(Entry entry, Qos qos) {
-        StoredMessage stored = entry.message();
-        moveTo(entry.broker(), stored.commitLogOffset() + 1);
+    private void sendNext(Qos qos) {
+        Unsent next = page.element();
+        Message whole = next.content.get();
+        if (whole == null && !next.content.isGone()) {
+            isReading = true;
+            context.reread(next.content, () -> pageRead(new UnsentPage(List.of(), reachedAfterPage)));
+            return;
+        }
+        page.remove();
+        moveTo(next.source.broker(), next.source.place() + 1);
+        if (whole == null) {
+            context.meters.expiredAtBroker.increment();
+        } else {
+            send(next.source, new StoredMessage(whole, 0, 0, next.storedAtMillis), qos);
+        }
+        next.content.release();
+    }
+
+    private void send(Delivery.Queued source, StoredMessage stored, Qos qos) {
         Message shown = shown(stored, position);
         if (context.omissions.check(shown, shown.properties().expiresAtMillis(), qos, options) == null) {
-            Delivery.Queued source =
-                    new Delivery.Queued(queue, entry.broker(), stored.offset(), stored.commitLogOffset());
+
             context.meters.replayed.increment();
             context.output.write(OutgoingMessage.single(shown, qos, window.add(qos, source), source, options));
         }
@@ -191,13 +211,26 @@ public final class ReplaySource extends MessageSource {
         }
         reachedAfterPage.marks().forEach(this::moveTo);
         isReading = true;
-        context.call(source::next, this::pageRead, context.owner::fail);
+        context.call(() -> source.next().thenApply(this::keep), this::pageRead, context.owner::fail);
     }
 
-    private void pageRead(Page read) {
+    /** On the thread that has read the page, so that it counts at once. */
+    private UnsentPage keep(Page read) {
+        return new UnsentPage(read.entries().stream().map(this::keep).toList(), read.reached());
+    }
+
+    private Unsent keep(Entry entry) {
+        StoredMessage stored = entry.message();
+        Delivery.Queued source = new Delivery.Queued(queue, entry.broker(), stored.offset(), stored.commitLogOffset());
+        return new Unsent(source, context.loop.cache.keep(stored.message(), source), stored.storedAtMillis());
+    }
+
+    private void pageRead(UnsentPage read) {
         isReading = false;
-        if (!isClosed) {
-            page.addAll(read.entries());
+        if (isClosed) {
+            read.messages.forEach(each -> each.content.release());
+        } else {
+            page.addAll(read.messages);
             reachedAfterPage = read.reached();
             sources.ready(this);
         }
@@ -205,6 +238,7 @@ public final class ReplaySource extends MessageSource {
 
     void close() {
         isClosed = true;
+        page.forEach(each -> each.content.release());
         page.clear();
         if (replay != null) {
             replay.close();

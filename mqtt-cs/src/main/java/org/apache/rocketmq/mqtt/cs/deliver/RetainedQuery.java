@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ final class RetainedQuery {
     /** Revision up to which the first page was complete: later messages come live. 0 if that is not known. */
     private long revision;
 
-    private @Nullable Page page;
+    private @Nullable RetainedPage page;
     private int nextInPage;
     /** Where the next page begins. */
     @Nullable
@@ -80,13 +80,14 @@ final class RetainedQuery {
         return subscription.granted != Qos.AT_MOST_ONCE
                 && (page == null
                         || page.next() != null
-                        || page.messages().stream().anyMatch(message -> message.qos() != Qos.AT_MOST_ONCE));
+                        || page.messages().stream()
+                                .anyMatch(message -> message.head().qos() != Qos.AT_MOST_ONCE));
     }
 
     DeliveryMemory.RestOfList rest() {
         TopicName passed = page == null || nextInPage == 0
                 ? after
-                : page.messages().get(nextInPage - 1).topic();
+                : page.messages().get(nextInPage - 1).head().topic();
         return new DeliveryMemory.RestOfList(
                 Stream.concat(Stream.of(filter), otherFilters.stream()).toList(), passed, revision, pausing);
     }
@@ -100,12 +101,14 @@ final class RetainedQuery {
     }
 
     /** @param keep false if there is no memory for the page: it is read again later */
-    void firstPageRead(Page first, boolean keep) {
+    void firstPageRead(RetainedPage first, boolean keep) {
         firstPageDone = true;
         revision = first.revision();
         subscription.prefetched(revision);
         if (keep) {
             page = first;
+        } else {
+            first.release();
         }
         if (revision > 0 && (!keep || first.next() != null)) {
             deduplicator = subscription.deduplicate();
@@ -133,7 +136,7 @@ final class RetainedQuery {
         }
     }
 
-    void pageRead(Page next) {
+    void pageRead(RetainedPage next) {
         page = next;
         nextInPage = 0;
     }
@@ -148,19 +151,15 @@ final class RetainedQuery {
     }
 
     int pageBytes() {
-        return page == null ? 0 : bytesOf(page);
-    }
-
-    static int bytesOf(Page page) {
-        return page.messages().stream().mapToInt(Message::weight).sum();
+        return page == null ? 0 : page.bytes();
     }
 
     /** The next message to be sent with the RETAIN flag; null at the end of the page. */
     @Nullable
-    Message next() {
+    CachedMessage next() {
         while (page != null && nextInPage < page.messages().size()) {
-            Message next = page.messages().get(nextInPage);
-            if (!comesLive(next)) {
+            CachedMessage next = page.messages().get(nextInPage);
+            if (!comesLive(next.head())) {
                 return next;
             }
             nextInPage++;
@@ -180,13 +179,13 @@ final class RetainedQuery {
 
     /** The message of the last {@link #next} was sent. */
     void sent() {
-        nextInPage++;
+        Objects.requireNonNull(page).messages().get(nextInPage++).release();
     }
 
     /** Frees the page. @return whether another one must be read */
     boolean endPage() {
         after = page == null ? after : page.next();
-        page = null;
+        dropPage();
         resumeLive();
         if (after == null && !otherFilters.isEmpty()) {
             filter = otherFilters.remove();
@@ -195,8 +194,15 @@ final class RetainedQuery {
         return after != null;
     }
 
-    void end() {
+    void dropPage() {
+        if (page != null) {
+            page.release();
+        }
         page = null;
+    }
+
+    void end() {
+        dropPage();
         resumeLive();
         if (deduplicator != null) {
             deduplicator.release();

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -22,8 +24,8 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,14 @@ public final class RetainedSender extends MessageSource {
     private final StoredQueries stored;
     private final ArrayDeque<RetainedQuery> withPage = new ArrayDeque<>(2);
     private final ArrayDeque<RetainedQuery> withoutPage = new ArrayDeque<>(2);
+
+    /** Those with pages that wait for their SUBACK. */
+    private final List<Prefetch> prefetches = new ArrayList<>(1);
+
     private int pageBytes;
+
+    /** The payload of the next message is being read again. */
+    private boolean rereading;
 
     /** A page is being read or waits for a retry, even if its query has ended meanwhile. */
     private boolean reading;
@@ -111,6 +120,7 @@ public final class RetainedSender extends MessageSource {
         /** @param then called once, even if the store fails or the session ends: the SUBACK must not depend on it */
         public void start(Runnable then) {
             onDone = then;
+            prefetches.add(this);
             readMore();
         }
 
@@ -142,26 +152,29 @@ public final class RetainedSender extends MessageSource {
         private void read(RetainedQuery query) {
             query.pauseLive();
             // needs memory beside the pages that are there
-            int limit = Math.min(pageLimit(query.subscription), MAX_PAGE_BYTES - MIN_PAGE_BYTES - pageBytes);
-            context.call(
-                    () -> store.find(query.filter, null, Math.max(1, limit)),
-                    found -> answered(query, found),
-                    fault -> {
-                        LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
-                        answered(query, null);
-                    });
+            int limit = Math.min(pageLimit(query.subscription), maxPageBytes() - MIN_PAGE_BYTES - pageBytes);
+            context.call(() -> find(query, Math.max(1, limit)), found -> answered(query, found), fault -> {
+                LOG.debug("filter={} retained messages not read before the SUBACK", query.filter, fault);
+                answered(query, null);
+            });
         }
 
-        private void answered(RetainedQuery query, @Nullable Page found) {
-            if (onDone == null) {
-                return; // given up
+        private void answered(RetainedQuery query, @Nullable RetainedPage found) {
+            if (context.isClosed()) {
+                giveUp();
+            }
+            if (onDone == null) { // given up
+                if (found != null) {
+                    found.release();
+                }
+                return;
             }
             boolean isNew = query.subscription.awaitsPrefetch();
             if (found == null) {
                 query.firstPageFailed();
             } else {
-                int bytes = RetainedQuery.bytesOf(found);
-                boolean keep = pageBytes == 0 || pageBytes + bytes <= MAX_PAGE_BYTES;
+                int bytes = found.bytes();
+                boolean keep = pageBytes == 0 || pageBytes + bytes <= maxPageBytes();
                 pageBytes += keep ? bytes : 0;
                 query.firstPageRead(found, keep);
             }
@@ -191,6 +204,7 @@ public final class RetainedSender extends MessageSource {
 
         /** Sends the retained messages. To be called after the SUBACK [MQTT-3.3.1-6]. */
         public void send() {
+            prefetches.remove(this);
             queries.forEach(RetainedSender.this::send);
         }
     }
@@ -288,6 +302,7 @@ public final class RetainedSender extends MessageSource {
     }
 
     void close() {
+        prefetches.forEach(each -> each.queries.forEach(RetainedQuery::dropPage));
         List.copyOf(withPage).forEach(this::remove);
         List.copyOf(withoutPage).forEach(this::remove);
     }
@@ -343,7 +358,9 @@ public final class RetainedSender extends MessageSource {
         delivering = true;
         int used = 0;
         stopReason = StopReason.IDLE;
-        while (stopReason == StopReason.IDLE && (!withPage.isEmpty() || (!reading && !withoutPage.isEmpty()))) {
+        while (stopReason == StopReason.IDLE
+                && !rereading
+                && (!withPage.isEmpty() || (!reading && !withoutPage.isEmpty()))) {
             if (used == max || !context.output.isWritable()) {
                 stopReason = StopReason.YIELDED;
             } else if (withPage.isEmpty() ? readPage(withoutPage.element()) : sendNext(withPage.element())) {
@@ -356,9 +373,14 @@ public final class RetainedSender extends MessageSource {
 
     /** @return false if the page is used up or the window is full */
     private boolean sendNext(RetainedQuery query) {
-        Message next = query.next();
-        if (next == null) {
+        CachedMessage cached = query.next();
+        if (cached == null) {
             endPage(query);
+            return false;
+        }
+        Message next = cached.get();
+        if (next == null) {
+            reread(query, cached);
             return false;
         }
         Qos qos = next.qos().min(query.subscription.granted); // [MQTT-3.8.4-6]
@@ -367,7 +389,8 @@ public final class RetainedSender extends MessageSource {
             query.sent();
             return false;
         }
-        if (qos != Qos.AT_MOST_ONCE && (window.room() == 0 || !window.hasMemoryFor(next))) {
+        Delivery.Held source = context.loop.cache.inFlight(cached, next);
+        if (qos != Qos.AT_MOST_ONCE && (window.room() == 0 || !window.hasMemoryFor(source))) {
             stopReason = window.room() == 0 ? StopReason.WINDOW_FULL : StopReason.MEMORY_FULL;
             return false;
         }
@@ -375,10 +398,23 @@ public final class RetainedSender extends MessageSource {
         stored.progressed(query);
         lastMessageSize = next.weight();
         context.meters.retainedDelivered.increment();
-        Delivery.Held source = new Delivery.Held(next);
+
         context.output.write(
                 OutgoingMessage.single(next, qos, window.add(qos, source), source, query.subscription.options));
         return true;
+    }
+
+    private void reread(RetainedQuery query, CachedMessage evicted) {
+        if (evicted.isGone()) { // its successor comes live
+            context.meters.retainedReplaced.increment();
+            query.sent();
+        } else {
+            rereading = true;
+            context.reread(evicted, () -> {
+                rereading = false;
+                sources.ready(this);
+            });
+        }
     }
 
     private void endPage(RetainedQuery query) {
@@ -401,7 +437,7 @@ public final class RetainedSender extends MessageSource {
         reading = true;
         query.pauseLive();
         context.call(
-                () -> query.store.find(query.filter, query.after, pageLimit(query.subscription)),
+                () -> find(query, pageLimit(query.subscription)),
                 found -> pageRead(query, found),
                 fault -> retryLater(query, fault));
         return true;
@@ -413,15 +449,28 @@ public final class RetainedSender extends MessageSource {
         if (subscription.granted != Qos.AT_MOST_ONCE) {
             room = Math.min(room, (long) window.room() * lastMessageSize);
         }
-        return (int) Math.max(MIN_PAGE_BYTES, Math.min(MAX_PAGE_BYTES, room));
+        return (int) Math.max(MIN_PAGE_BYTES, Math.min(maxPageBytes(), room));
     }
 
-    private void pageRead(RetainedQuery query, Page found) {
-        if (query == withoutPage.peek()) { // else the query has ended
+    private int maxPageBytes() {
+        return (int) Math.min(MAX_PAGE_BYTES, context.loop.cache.budget().allowance(Use.SESSIONS));
+    }
+
+    /** The page counts from when it is read, also while it waits for the event loop. */
+    private CompletionStage<RetainedPage> find(RetainedQuery query, int maxBytes) {
+        return query.store
+                .find(query.filter, query.after, maxBytes)
+                .thenApply(page -> RetainedPage.of(page, context.loop.cache));
+    }
+
+    private void pageRead(RetainedQuery query, RetainedPage found) {
+        if (query == withoutPage.peek()) {
             withoutPage.remove();
             query.pageRead(found);
             pageBytes += query.pageBytes();
             withPage.add(query);
+        } else { // the query has ended
+            found.release();
         }
         retryDelay = context.loop.settings.retryMin();
         readDone();

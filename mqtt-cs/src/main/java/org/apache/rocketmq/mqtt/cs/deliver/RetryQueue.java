@@ -119,25 +119,21 @@ final class RetryQueue {
     }
 
     private void read(Delivery delivery, Consumer<StoredMessage> onFound, Runnable otherwise) {
-        if (delivery.source() instanceof Delivery.Queued queued) {
-            context.call(
-                    () -> context.loop.queues.read(queued),
-                    found -> found.ifPresentOrElse(onFound, () -> {
-                        expired(delivery);
-                        otherwise.run();
-                    }),
-                    fault -> {
-                        LOG.debug("client={} delivery={} cannot be read", client, delivery, fault);
-                        otherwise.run();
-                    });
-        } else {
-            onFound.accept(new StoredMessage(((Delivery.Held) delivery.source()).message(), 0, 0, 0));
-        }
+        context.call(
+                () -> context.loop.cache.read(delivery.source()),
+                found -> found.ifPresentOrElse(onFound, () -> {
+                    expired(delivery);
+                    otherwise.run();
+                }),
+                fault -> {
+                    LOG.debug("client={} delivery={} cannot be read", client, delivery, fault);
+                    otherwise.run();
+                });
     }
 
     private void expired(Delivery delivery) {
         if (!context.isClosed() && inflight.isUnchanged(delivery)) {
-            context.meters.expiredAtBroker.increment();
+            context.meters.gone(delivery.source()).increment();
             onExpired.accept(delivery);
         }
     }

@@ -272,6 +272,7 @@ public final class SessionDelivery {
 
     /** The outlet may be writable again. */
     public void writabilityChanged() {
+        window.writabilityChanged();
         sources.schedule();
     }
 

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionOutput {
 
+    private final EventLoopDelivery loop;
+    private final SessionOwner owner;
     private final Outlet outlet;
     private final Receiver receiver;
     private final SessionWriter writer;
@@ -24,27 +30,29 @@ final class SessionOutput {
     private final Tracer tracer;
 
     /** Messages that wait until the first of them is recorded; null if none wait. */
-    private @Nullable List<Unrecorded> unrecorded;
+    private @Nullable ArrayDeque<Unrecorded> unrecorded;
 
     private long unrecordedBytes;
     private int largestSent;
     private boolean closed;
 
-    private record Unrecorded(OutgoingMessage message, BooleanSupplier isOfSession) {}
+    private record Unrecorded(OutgoingMessage head, CachedMessage content, BooleanSupplier isOfSession) {}
 
     SessionOutput(
+            EventLoopDelivery loop,
+            SessionOwner owner,
             Outlet outlet,
             Receiver receiver,
             SessionWriter writer,
-            ReceiptReporter receipts,
-            DeliveryMeters meters,
-            Tracer tracer) {
+            ReceiptReporter receipts) {
+        this.loop = loop;
+        this.owner = owner;
         this.receipts = receipts;
         this.outlet = outlet;
         this.receiver = receiver;
         this.writer = writer;
-        this.meters = meters;
-        this.tracer = tracer;
+        this.meters = loop.meters;
+        this.tracer = receiver.isClient() ? loop.tracer : Tracer.NONE;
     }
 
     /** Writes a message, or keeps it if it, or one before it, must be recorded first. */
@@ -69,9 +77,10 @@ final class SessionOutput {
 
     private void keep(OutgoingMessage message, BooleanSupplier isOfSession) {
         if (unrecorded == null) {
-            unrecorded = new ArrayList<>();
+            unrecorded = new ArrayDeque<>(2);
         }
-        unrecorded.add(new Unrecorded(message, isOfSession));
+        CachedMessage content = loop.cache.keep(message.message(), message.source());
+        unrecorded.add(new Unrecorded(message.with(content.head()), content, isOfSession));
         unrecordedBytes += message.message().weight();
     }
 
@@ -124,19 +133,38 @@ final class SessionOutput {
 
     /** Records the messages that wait, sends them and runs the callback. */
     void record(Runnable onSent) {
-        writer.flush(() -> {
-            List<Unrecorded> recorded = unrecorded;
-            if (recorded != null) { // otherwise the session has ended
-                dropUnrecorded();
-                for (Unrecorded each : recorded) {
-                    if (each.isOfSession.getAsBoolean()) {
-                        send(each.message);
-                    }
-                }
+        writer.flush(() -> sendRecorded(onSent));
+    }
+
+    private void sendRecorded(Runnable onSent) {
+        while (unrecorded != null && !unrecorded.isEmpty()) {
+            CachedMessage content = unrecorded.element().content;
+            Message whole = content.get();
+            if (whole == null) {
                 outlet.flush();
-                onSent.run();
+                reread(content, onSent);
+                return;
             }
-        });
+            Unrecorded next = unrecorded.remove();
+            if (next.isOfSession.getAsBoolean()) {
+                send(next.head.with(whole));
+            }
+            content.release();
+        }
+        if (unrecorded != null) { // otherwise the session has ended
+            dropUnrecorded();
+            outlet.flush();
+            onSent.run();
+        }
+    }
+
+    private void reread(CachedMessage evicted, Runnable onSent) {
+        if (evicted.isGone()) { // it is in flight, so the next connection drops and reports it
+            owner.fail(new GatewayException(
+                    GatewayException.Category.RETRY, "a message was deleted before it could be sent"));
+        } else {
+            evicted.read(loop.executor, () -> !closed, () -> PortCall.run(() -> sendRecorded(onSent), owner));
+        }
     }
 
     /** Whether the receiver takes further messages, and those that wait leave room for them. */
@@ -168,6 +196,9 @@ final class SessionOutput {
     }
 
     private void dropUnrecorded() {
+        if (unrecorded != null) {
+            unrecorded.forEach(each -> each.content.release());
+        }
         unrecorded = null;
         unrecordedBytes = 0;
     }

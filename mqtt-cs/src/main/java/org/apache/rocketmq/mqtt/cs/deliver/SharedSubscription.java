@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -30,6 +31,7 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.MessageSource.StopReason;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.memory.KeptMessages;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,12 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** Messages from before a move that are being read. The waiting ones follow them. */
     private List<GroupMove.Unsent> unread = List.of();
 
+    /** Owns the messages that were read after a move. The group owns the others. */
+    private final KeptMessages ownMessages;
+
+    /** Whether the payload of the next message is being read again. */
+    private boolean isRereading;
+
     /** Messages that the group gives again, see {@link #needsClaimOfGroup}. */
     private final Set<Delivery.Queued> awaited = new LinkedHashSet<>(0);
 
@@ -88,6 +96,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         this.sources = sources;
         this.group = group;
         this.wanted = wanted;
+        this.ownMessages = new KeptMessages(context.loop.cache);
         this.removal =
                 isStored() ? null : new GroupRemoval(context, this::mustLeaveGroup, this::removed, this::refused);
     }
@@ -190,8 +199,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     int deliver(int max) {
         stopReason = StopReason.IDLE;
         int delivered = 0;
-        while (!waiting.isEmpty() && !awaitsConfirmation && unread.isEmpty()) {
+        while (!waiting.isEmpty() && !awaitsConfirmation && unread.isEmpty() && !isRereading) {
             GroupMessage next = waiting.element();
+            Message whole = next.content().get();
             boolean isRemoved = removed.contains(next);
             Qos qos = isRemoved ? Qos.EXACTLY_ONCE : next.qos().min(wanted.qos()); // [MQTT5-4.8.2-3]
             if (delivered == max || !context.output.isWritable()) {
@@ -200,15 +210,26 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
             } else if (qos == Qos.EXACTLY_ONCE && !isStored() && !isRemoved) { // its QoS has just changed
                 waiting.remove();
                 group.returned(this, next.source(), Reason.UNSENT);
-            } else if (isOmitted(next, qos)) {
+            } else if (next.content().isGone()) {
+                removed.remove(waiting.remove());
+                context.meters.expiredAtBroker.increment();
+                group.done(this, next.source());
+            } else if (whole != null && isOmitted(next, whole, qos)) {
                 waiting.remove();
                 group.returned(this, next.source(), Reason.TOO_LARGE);
             } else if (qos != Qos.AT_MOST_ONCE && window.room() == 0) {
                 stopReason = StopReason.WINDOW_FULL;
                 return delivered;
+            } else if (whole == null) {
+                isRereading = true;
+                context.reread(next.content(), () -> {
+                    isRereading = false;
+                    sources.ready(this);
+                });
             } else {
                 waiting.remove();
-                send(next, qos);
+                send(next, whole, qos);
+                ownMessages.release(next.source());
                 delivered++;
             }
         }
@@ -217,9 +238,8 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     /** Reports an omission for the group, which ends the message if no other member takes it. */
-    private boolean isOmitted(GroupMessage message, Qos qos) {
-        Omission why =
-                context.omissions.check(message.message(), message.expiresAtMillis(), qos, List.of(wanted.options()));
+    private boolean isOmitted(GroupMessage message, Message whole, Qos qos) {
+        Omission why = context.omissions.check(whole, message.expiresAtMillis(), qos, List.of(wanted.options()));
         if (why != null) {
             Delivery.Queued source = message.source();
             context.omissions.reportForGroup(
@@ -228,9 +248,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         return why != null;
     }
 
-    private void send(GroupMessage message, Qos qos) {
+    private void send(GroupMessage message, Message whole, Qos qos) {
         if (qos == Qos.AT_MOST_ONCE) {
-            write(message, qos, 0);
+            write(message, whole, qos, 0);
             group.done(this, message.source());
             return;
         }
@@ -238,24 +258,24 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         int packetId = delivery.packetId();
         if (qos == Qos.AT_LEAST_ONCE) {
             unacknowledged.put(packetId, message.source());
-            write(message, qos, packetId);
+            write(message, whole, qos, packetId);
         } else if (!isStored()) {
             removed.remove(message);
-            write(message, qos, packetId);
+            write(message, whole, qos, packetId);
             group.done(this, message.source());
         } else {
             context.writer.add(message.taken(delivery));
             moving++;
-            context.output.writeWhenMoved(outgoing(message, qos, packetId), () -> isMoved(message, packetId));
+            context.output.writeWhenMoved(outgoing(message, whole, qos, packetId), () -> isMoved(message, packetId));
         }
     }
 
-    private void write(GroupMessage message, Qos qos, int packetId) {
-        context.output.write(outgoing(message, qos, packetId));
+    private void write(GroupMessage message, Message whole, Qos qos, int packetId) {
+        context.output.write(outgoing(message, whole, qos, packetId));
     }
 
-    private OutgoingMessage outgoing(GroupMessage message, Qos qos, int packetId) {
-        return OutgoingMessage.single(message.message(), qos, packetId, message.source(), List.of(wanted.options()));
+    private OutgoingMessage outgoing(GroupMessage message, Message whole, Qos qos, int packetId) {
+        return OutgoingMessage.single(whole, qos, packetId, message.source(), List.of(wanted.options()));
     }
 
     /** Whether a message of QoS 2 belongs to this session now. Otherwise its group gives it to another member. */
@@ -396,6 +416,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         if (departure != null && !closed) {
             stopped = true;
             closed = true;
+            ownMessages.close();
             waiting.clear();
             group.moves(this, departure.kept(needsClaimOfGroup()), patience, isMoving());
         }
@@ -422,8 +443,9 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         if (closed) {
             return;
         }
-        List<CompletableFuture<Optional<StoredMessage>>> reads = unread.stream()
+        List<CompletableFuture<Optional<GroupMessage>>> reads = unread.stream()
                 .map(each -> PortCall.invoke(() -> context.loop.queues.read(each.source()))
+                        .thenApply(found -> found.map(stored -> keep(each, stored)))
                         .toCompletableFuture())
                 .toList();
         context.call(
@@ -436,7 +458,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     }
 
     /** @param stored for each unread message; empty if the broker has deleted it */
-    private void found(List<Optional<StoredMessage>> stored) {
+    private void found(List<Optional<GroupMessage>> stored) {
         if (closed) {
             return;
         }
@@ -454,11 +476,21 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         ready(List.of());
     }
 
-    private void putFirst(GroupMove.Unsent unsent, StoredMessage stored) {
+    private GroupMessage keep(GroupMove.Unsent unsent, StoredMessage stored) {
         // without the group's claim it could not be taken at QoS 2
         Qos qos = unsent.isRemoved() ? Qos.EXACTLY_ONCE : stored.message().qos().min(Qos.AT_LEAST_ONCE);
-        GroupMessage message = new GroupMessage(
-                new Claim(groupId(), 0), 0, qos, unsent.source(), stored.message(), Expiry.whileConnected(stored));
+        return new GroupMessage(
+                new Claim(groupId(), 0),
+                0,
+                qos,
+                unsent.source(),
+                ownMessages.keep(stored.message(), unsent.source()),
+                Expiry.whileConnected(stored),
+                false,
+                0);
+    }
+
+    private void putFirst(GroupMove.Unsent unsent, GroupMessage message) {
         waiting.addFirst(message);
         if (unsent.isRemoved()) {
             removed.add(message);
@@ -508,6 +540,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     private void leaveIfIdle() {
         if (stopped && !closed && isIdle()) {
             closed = true;
+            ownMessages.close();
             group.leave(this, false);
         }
     }
@@ -520,6 +553,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
         stop();
         if (!closed) {
             closed = true;
+            ownMessages.close();
             removed.forEach(message -> group.done(this, message.source())); // [MQTT5-4.8.2-5]
             unread.stream().filter(GroupMove.Unsent::isRemoved).forEach(each -> group.done(this, each.source()));
             group.leave(this, isMoving());

@@ -12,6 +12,8 @@ import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Item;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget.Refused;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -52,6 +54,7 @@ final class ForwardBatches implements Outlet {
     private @Nullable SessionDelivery delivery;
     private List<Item> collected = new ArrayList<>();
     private long bytes;
+    private long sendingBytes;
     private List<Item> sending = List.of();
     private Map<QueueName, QueuePosition> done = Map.of();
     private long forwarded;
@@ -70,6 +73,10 @@ final class ForwardBatches implements Outlet {
 
     void takeFrom(SessionDelivery source) {
         delivery = source;
+    }
+
+    private MemoryBudget budget() {
+        return loop.delivery().cache().budget();
     }
 
     private SessionDelivery delivery() {
@@ -92,6 +99,7 @@ final class ForwardBatches implements Outlet {
             Delivery.Queued source = (Delivery.Queued) outgoing.source();
             collected.add(new Item(message, source.broker(), source.place(), outgoing.storedAtMillis()));
             bytes += message.weight();
+            budget().add(Use.SESSIONS, message.weight());
         }
     }
 
@@ -110,6 +118,7 @@ final class ForwardBatches implements Outlet {
         List<Item> batch = collected;
         sending = batch;
         collected = new ArrayList<>();
+        sendingBytes = bytes;
         bytes = 0;
         PortCall.call(
                 owner, () -> target.send(batch, () -> !isStopped), refused -> answered(refused, behind), this::notSent);
@@ -127,6 +136,8 @@ final class ForwardBatches implements Outlet {
         }
         if (index == refused.size()) {
             done = behind;
+            budget().add(Use.SESSIONS, -sendingBytes);
+            sendingBytes = 0;
             sending = List.of();
             proceed();
             return;
@@ -203,16 +214,24 @@ final class ForwardBatches implements Outlet {
     void close() {
         isStopped = true;
         isClosed = true;
+        budget().add(Use.SESSIONS, -bytes - sendingBytes);
+        bytes = 0;
+        sendingBytes = 0;
     }
 
     @Override
     public boolean isWritable() {
-        return !isStopped && collected.size() < forward.batchSize() && bytes < MOST_BYTES;
+        return !isStopped && collected.size() < forward.batchSize() && room() > 0;
+    }
+
+    /** Both batches count, so a receiver that is down holds little more than one message while memory is short. */
+    private long room() {
+        return Math.min(MOST_BYTES - bytes, 2 * budget().allowance(Use.SESSIONS) - bytes - sendingBytes);
     }
 
     @Override
     public long writableBytes() {
-        return isWritable() ? MOST_BYTES - bytes : 0;
+        return isWritable() ? Math.max(0, room()) : 0;
     }
 
     @Override

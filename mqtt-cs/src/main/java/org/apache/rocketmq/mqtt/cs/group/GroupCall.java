@@ -82,7 +82,7 @@ sealed interface GroupCall {
                     source.broker(),
                     source.offset(),
                     source.place(),
-                    withContent ? message.message() : null,
+                    withContent ? message.content().get() : null,
                     source.queue(),
                     message.isRedelivered(),
                     message.storedAtMillis());

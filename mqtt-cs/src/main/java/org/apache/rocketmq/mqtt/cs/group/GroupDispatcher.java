@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -50,6 +51,7 @@ final class GroupDispatcher {
     private OrderBy order = OrderBy.NONE;
     private boolean paused = true;
     private boolean suspended;
+    private boolean isClosed;
     private long lastNumber;
 
     /** What the dispatcher needs from the gateway. */
@@ -77,11 +79,11 @@ final class GroupDispatcher {
     }
 
     /** @param clock in nanoseconds */
-    GroupDispatcher(Output output, Distribution distribution, LongSupplier clock) {
-        this(output, distribution, clock, GroupMemory.ofSubscription());
+    GroupDispatcher(Output output, Distribution distribution, LongSupplier clock, MemoryBudget budget) {
+        this(output, distribution, clock, GroupMemory.ofSubscription(budget));
     }
 
-    static GroupDispatcher ofQueue(Output output, LongSupplier clock, GroupMemory.Budget budget) {
+    static GroupDispatcher ofQueue(Output output, LongSupplier clock, MemoryBudget budget) {
         return new GroupDispatcher(output, Distribution.ROUND_ROBIN, clock, GroupMemory.ofQueue(budget));
     }
 
@@ -110,10 +112,15 @@ final class GroupDispatcher {
 
     /** The group's session has received a message, perhaps again after it was resumed. */
     void dispatch(GroupMessage message) {
+        if (isClosed) {
+            message.content().release();
+            return;
+        }
         PendingMessage known = unfinished.get(message.source());
         if (known != null) {
             GroupMessage before = known.message;
-            known.message = message; // a member still has it
+            known.message = message.with(before.content()); // a member still has it
+            message.content().release();
             if (before.packetId() != message.packetId()) { // in flight twice: sent again, and read again
                 output.finished(before);
             }
@@ -158,7 +165,7 @@ final class GroupDispatcher {
             PendingMessage pending = unfinished.get(source);
             if (state != null && pending != null && (pending.holder == null || pending.holder.isAway)) {
                 release(pending);
-                hold(pending, order.isKept() ? order.keyOf(pending.message.message()) : null, state);
+                hold(pending, order.isKept() ? order.keyOf(pending.message.head()) : null, state);
                 if (again.contains(source)) {
                     state.addUnsent(pending.message);
                     output.sendToMembersSoon();
@@ -197,7 +204,8 @@ final class GroupDispatcher {
 
     /** The group's messages do not count for the gateway's memory from now on. */
     void close() {
-        memory.close();
+        isClosed = true;
+        unfinished.values().forEach(pending -> pending.message.content().release());
     }
 
     /** Ends a {@link #pause} in which the session stayed the same. */
@@ -240,6 +248,7 @@ final class GroupDispatcher {
         refused.remove(pending);
         if (unfinished.remove(pending.message.source(), pending)) {
             memory.addUnfinished(-pending.weight);
+            pending.message.content().release();
         }
     }
 
@@ -378,7 +387,7 @@ final class GroupDispatcher {
                 finish(next);
                 continue;
             }
-            String key = order.isKept() ? order.keyOf(next.message.message()) : null;
+            String key = order.isKept() ? order.keyOf(next.message.head()) : null;
             MemberState state = key != null && heldKeys.contains(key) ? null : choose(next, key);
             if (state != null) {
                 all.remove();
@@ -393,7 +402,7 @@ final class GroupDispatcher {
         // a message that a free member refused waits for another, and must not stop the group
         boolean mayGoOn =
                 mayOvertake || waiting.isEmpty() || waiting.values().stream().allMatch(PendingMessage::avoidsMembers);
-        output.setWritable(isFree && waiting.size() < (mayGoOn ? MAX_WAITING : 1));
+        output.setWritable(isFree && waiting.size() < (mayGoOn && memory.mayGrow() ? MAX_WAITING : 1));
     }
 
     /** Ends the delivery of messages that no member accepts. */
@@ -418,7 +427,7 @@ final class GroupDispatcher {
         if (same != null && isPossible.test(same)) {
             return same;
         }
-        return possible.isEmpty() ? null : chooser.choose(possible, pending.message.message());
+        return possible.isEmpty() ? null : chooser.choose(possible, pending.message.head());
     }
 
     private List<MemberState> possibleMembers(PendingMessage pending) {

@@ -72,12 +72,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
      * @param onLost called once if another gateway takes the session, or it cannot be read
      */
     GroupHolder(
-            GroupName name,
-            GroupServices loop,
-            GroupPeers peers,
-            GroupMemory.Budget budget,
-            Consumer<Boolean> onUsedElsewhere,
-            Runnable onLost) {
+            GroupName name, GroupServices loop, GroupPeers peers, Consumer<Boolean> onUsedElsewhere, Runnable onLost) {
+
         this.name = name;
         this.loop = loop;
         this.executor = loop.executor();
@@ -86,11 +82,16 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         this.status = GroupStatus.idle(name);
         if (name.isQueue()) {
             QueueSession queue = new QueueSession(name, loop, this);
-            this.dispatcher = GroupDispatcher.ofQueue(this, loop::nanoTime, budget);
+            this.dispatcher = GroupDispatcher.ofQueue(
+                    this, loop::nanoTime, loop.delivery().cache().budget());
             this.rules = new QueueRequests(queue, dispatcher);
             this.session = queue;
         } else {
-            this.dispatcher = new GroupDispatcher(this, loop.settings().sharedDistribution(), loop::nanoTime);
+            this.dispatcher = new GroupDispatcher(
+                    this,
+                    loop.settings().sharedDistribution(),
+                    loop::nanoTime,
+                    loop.delivery().cache().budget());
             this.rules = GroupRules.OF_SUBSCRIPTION;
             this.session = new FilterSession(name, loop, this);
         }

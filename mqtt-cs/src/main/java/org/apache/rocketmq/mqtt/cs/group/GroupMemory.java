@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 
-/** Limits the bytes that one group keeps for its members. One message may exceed each limit. Event loop only. */
+/** Limits the bytes that one group gives to its members. One message may exceed each limit. Event loop only. */
 final class GroupMemory {
     private static final long BYTES_OF_MEMBER = 1 << 20;
 
@@ -15,45 +16,32 @@ final class GroupMemory {
 
     private final long maxOfMember;
     private final long maxHeld;
-    private final Budget budget;
+    private final MemoryBudget budget;
     private long held;
     private long unfinished;
-    private boolean isClosed;
 
-    /** The bytes of unfinished messages that several groups may have together. Any thread. */
-    static final class Budget {
-        private final long limit;
-        private final AtomicLong used = new AtomicLong();
-
-        Budget(long limit) {
-            this.limit = limit;
-        }
-
-        static Budget ofGateway() {
-            return new Budget(Runtime.getRuntime().maxMemory() / 8);
-        }
-    }
-
-    private GroupMemory(long maxOfMember, long maxHeld, Budget budget) {
+    private GroupMemory(long maxOfMember, long maxHeld, MemoryBudget budget) {
         this.maxOfMember = maxOfMember;
         this.maxHeld = maxHeld;
         this.budget = budget;
     }
 
-    static GroupMemory ofSubscription() {
-        return new GroupMemory(BYTES_OF_MEMBER, Long.MAX_VALUE, new Budget(Long.MAX_VALUE));
+    static GroupMemory ofSubscription(MemoryBudget budget) {
+        return new GroupMemory(BYTES_OF_MEMBER, Long.MAX_VALUE, budget);
     }
 
-    static GroupMemory ofQueue(Budget budget) {
+    static GroupMemory ofQueue(MemoryBudget budget) {
         return new GroupMemory(BYTES_OF_CONSUMER, BYTES_OF_QUEUE, budget);
     }
 
-    /** A member without messages ignores the budget, so that slow consumers cannot stop other queues. */
+    /** A member without messages ignores the budget, so that slow members cannot stop other groups. */
     boolean hasRoomFor(long bytesOfMember) {
         boolean isNextInMemory = unfinished > held;
-        return bytesOfMember < maxOfMember
-                && held < maxHeld
-                && (bytesOfMember == 0 || isNextInMemory || budget.used.get() < budget.limit);
+        return bytesOfMember < maxOfMember && held < maxHeld && (bytesOfMember == 0 || isNextInMemory || mayGrow());
+    }
+
+    boolean mayGrow() {
+        return budget.room(Use.SESSIONS) > 0;
     }
 
     /** @param bytes that a member gets; negative when it answers */
@@ -63,14 +51,6 @@ final class GroupMemory {
 
     /** @param bytes that the group receives; negative when they are finished */
     void addUnfinished(long bytes) {
-        if (!isClosed) {
-            unfinished += bytes;
-            budget.used.addAndGet(bytes);
-        }
-    }
-
-    void close() {
-        addUnfinished(-unfinished);
-        isClosed = true;
+        unfinished += bytes;
     }
 }

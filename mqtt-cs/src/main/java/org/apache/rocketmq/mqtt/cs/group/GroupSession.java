@@ -173,7 +173,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
                         ? outgoing.qos()
                         : outgoing.qos().min(outgoing.message().qos()),
                 (Delivery.Queued) outgoing.source(), // a group subscribes to queues, and to no retained messages
-                outgoing.message(),
+                loop.delivery().cache().keep(outgoing.message(), outgoing.source()),
                 expiresAtMillis,
                 isRedelivered,
                 outgoing.storedAtMillis()));

@@ -42,7 +42,7 @@ public final class LocalGroup implements SharedGroup {
     private static final long STABLE_MILLIS = 8_000;
 
     private final GroupPeers peers;
-    private final GroupMemory.Budget budget;
+
     private final Consumer<LocalGroup> onUse;
     private final Consumer<LocalGroup> onEndOfUse;
     private final GroupName name;
@@ -73,11 +73,10 @@ public final class LocalGroup implements SharedGroup {
             GroupName name,
             GroupServices loop,
             GroupPeers peers,
-            GroupMemory.Budget budget,
             Consumer<LocalGroup> onUse,
             Consumer<LocalGroup> onEndOfUse) {
         this.peers = peers;
-        this.budget = budget;
+
         this.onUse = onUse;
         this.onEndOfUse = onEndOfUse;
         this.name = name;
@@ -147,7 +146,7 @@ public final class LocalGroup implements SharedGroup {
     /** @param node the gateway that holds the group; null if none does */
     private void connect(@Nullable String node) {
         GroupConnection started = node == null
-                ? new GroupHolder(name, loop, peers, budget, this::usedElsewhere, this::lost)
+                ? new GroupHolder(name, loop, peers, this::usedElsewhere, this::lost)
                 : new RemoteGroup(name, node, loop, peers, this::lost);
         LOG.debug("group={} held by {}", name, node == null ? "this gateway" : node);
         connection = started;

@@ -43,7 +43,7 @@ final class PendingMessage {
     PendingMessage(long number, long sinceNanos, GroupMessage message) {
         this.sinceNanos = sinceNanos;
         this.number = number;
-        this.weight = message.message().weight();
+        this.weight = message.content().weight();
         this.message = message;
     }
 

@@ -242,8 +242,10 @@ public final class QueueMember implements GroupMember {
 
     /** Moves a message to the dead letters of the queue. If that fails, the queue keeps it. */
     public void bury(GroupMessage message, String reason) {
-        CompletionStage<?> unused = PortCall.invoke(
-                        () -> loop.ports().retries().bury(group.name().session(), message.message(), reason))
+        CompletionStage<?> unused = PortCall.invoke(() -> message.content().find(loop.executor()))
+                .thenCompose(found -> found.isEmpty()
+                        ? CompletableFuture.<Void>completedStage(null)
+                        : loop.ports().retries().bury(group.name().session(), found.get(), reason))
                 .whenCompleteAsync(
                         (done, fault) -> {
                             if (fault == null) {

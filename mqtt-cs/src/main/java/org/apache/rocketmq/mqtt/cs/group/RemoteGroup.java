@@ -17,8 +17,6 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.Message;
-import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -28,6 +26,9 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
 import org.apache.rocketmq.mqtt.cs.group.GroupCall.Entry;
+import org.apache.rocketmq.mqtt.cs.memory.CachedMessage;
+import org.apache.rocketmq.mqtt.cs.memory.KeptMessages;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,7 @@ final class RemoteGroup implements GroupConnection {
         final long number;
         final GroupMember member;
         final OrderBy order;
+        final KeptMessages messages;
         boolean isStopped;
 
         /** Null if it was called. */
@@ -79,7 +81,8 @@ final class RemoteGroup implements GroupConnection {
         /** A message that could not be read, and all later ones: they go back to the group in their order. */
         List<Answer> unread = new ArrayList<>(0);
 
-        RemoteMember(long number, GroupMember member, OrderBy order, Runnable onJoined) {
+        RemoteMember(long number, GroupMember member, OrderBy order, Runnable onJoined, MessageCache cache) {
+            this.messages = new KeptMessages(cache);
             this.number = number;
             this.member = member;
             this.order = order;
@@ -105,7 +108,8 @@ final class RemoteGroup implements GroupConnection {
 
     @Override
     public void join(GroupMember member, OrderBy order, boolean isStopped, Runnable onJoined) {
-        RemoteMember remote = new RemoteMember(++lastNumber, member, order, onJoined);
+        RemoteMember remote = new RemoteMember(
+                ++lastNumber, member, order, onJoined, loop.delivery().cache());
         remote.isStopped = isStopped;
         members.put(member, remote);
         membersChanged();
@@ -229,17 +233,18 @@ final class RemoteGroup implements GroupConnection {
         }
         for (Entry entry : entries) {
             Delivery.Queued source = entry.sourceIn(queues.queueOf(name.filter()));
-            CompletableFuture<Optional<Message>> found = entry.message() == null
+            CompletableFuture<Optional<CachedMessage>> found = entry.message() == null
                     ? PortCall.invoke(() -> queues.read(source))
-                            .thenApply(stored -> stored.map(StoredMessage::message))
+                            .thenApply(stored -> stored.map(each -> remote.messages.keep(each.message(), source)))
                             .toCompletableFuture()
-                    : CompletableFuture.completedFuture(Optional.of(entry.message()));
+                    : CompletableFuture.completedFuture(Optional.of(remote.messages.keep(entry.message(), source)));
             remote.last = remote.last
                     .thenCombine(found, (before, stored) -> stored)
                     .handle((stored, fault) -> {
                         if (fault == null && remote.unread.isEmpty()) {
                             read(remote, entry, source, stored);
                         } else {
+                            remote.messages.release(source);
                             remote.unread.add(new Answer(remote.number, Reason.UNSENT, entry));
                             if (remote.unread.size() == 1) {
                                 Future<?> unused = loop.executor()
@@ -260,13 +265,13 @@ final class RemoteGroup implements GroupConnection {
     }
 
     /** @param stored empty if the broker has deleted the message */
-    private void read(RemoteMember remote, Entry entry, Delivery.Queued source, Optional<Message> stored) {
+    private void read(RemoteMember remote, Entry entry, Delivery.Queued source, Optional<CachedMessage> stored) {
         if (stored.isEmpty()) {
             answer(new Answer(remote.number, null, entry));
         } else {
             Claim group = new Claim(name.session(), entry.epoch());
             // the other gateway gives no expired messages
-            long expiresAt = Expiry.whileConnected(stored.get(), System.currentTimeMillis());
+            long expiresAt = Expiry.whileConnected(stored.get().head(), System.currentTimeMillis());
             remote.member.take(List.of(new GroupMessage(
                     group,
                     entry.packetId(),
@@ -302,6 +307,7 @@ final class RemoteGroup implements GroupConnection {
 
     private void answer(Notice notice, Delivery.Queued message, @Nullable Reason reason) {
         send(notice, remote -> {
+            remote.messages.release(message);
             answering.add(notice);
             add(new Answer(remote.number, reason, Entry.of(message))); // now: the member may leave next
         });
@@ -376,6 +382,7 @@ final class RemoteGroup implements GroupConnection {
         run(() -> {
             RemoteMember remote = members.remove(member);
             if (remote != null) {
+                remote.messages.close();
                 sendAnswers();
                 ask(call.apply(remote.number), () -> {});
             }
@@ -385,6 +392,7 @@ final class RemoteGroup implements GroupConnection {
     @Override
     public void close() {
         closed = true;
+        members.values().forEach(remote -> remote.messages.close());
         if (timer != null) {
             timer.cancel(false);
         }

@@ -78,7 +78,7 @@ final class RemoteMembers {
             int contents = 0;
             List<GroupCall.Entry> entries = new ArrayList<>(messages.size());
             for (GroupMessage message : messages) {
-                int size = message.message().weight();
+                int size = message.content().weight();
                 boolean withContent = peers.maySend(node, size);
                 contents += withContent ? size : 0;
                 entries.add(GroupCall.Entry.of(message, withContent));

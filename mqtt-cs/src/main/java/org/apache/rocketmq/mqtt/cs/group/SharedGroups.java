@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 public final class SharedGroups {
 
     private final GroupPeers peers;
-    private final GroupMemory.Budget budget = GroupMemory.Budget.ofGateway();
+
     private final ConcurrentHashMap<GroupName, Entry> groups = new ConcurrentHashMap<>();
 
     /** @param uses number of open memberships, and 1 if members on other gateways need the group; the last closes it */
@@ -49,7 +49,7 @@ public final class SharedGroups {
         return groups.compute(
                         name,
                         (key, entry) -> entry == null
-                                ? new Entry(new LocalGroup(name, loop, peers, budget, this::use, this::endUse), 1)
+                                ? new Entry(new LocalGroup(name, loop, peers, this::use, this::endUse), 1)
                                 : new Entry(entry.group, entry.uses + 1))
                 .group;
     }

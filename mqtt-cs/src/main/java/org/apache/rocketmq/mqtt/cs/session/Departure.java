@@ -143,7 +143,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
     }
 
     private boolean awaitsClient() {
-        return handler.isLoggingIn() || delivery().owesGroups();
+        return handler.isLoggingIn() || delivery().owesGroups() || !handler.output.isIdle();
     }
 
     void requestsFinished() {
@@ -191,7 +191,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
             step = Step.WRITES;
             delivery().pause();
             proceedSoon(); // the decoder may be running
-        } else if (step == Step.WRITES && isAnswered() && delivery().isQuiet() && isWritten()) {
+        } else if (step == Step.WRITES
+                && isAnswered()
+                && delivery().isQuiet()
+                && handler.output.writeAll()
+                && isWritten()) {
             park();
         }
     }

@@ -6,6 +6,7 @@ import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.deliver.EventLoopDelivery;
 import org.apache.rocketmq.mqtt.cs.group.GroupServices;
 import org.apache.rocketmq.mqtt.cs.guard.PublishThrottle;
+import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.persist.CommitTimer;
 
 /** What the sessions of one event loop share. Event loop only. */
@@ -14,6 +15,7 @@ public record EventLoopServices(
         EventExecutor executor,
         EventLoopDelivery delivery,
         FrameCache frames,
+        OutputScheduler outputs,
         PendingRequests.OfLoop pendingRequests,
         CommitTimer commits,
         PendingFlushes flushes,
@@ -31,11 +33,13 @@ public record EventLoopServices(
                                 node.events().reporting(node.ports().retries()),
                                 node.ports().sessions(),
                                 node.devices().replays(),
-                                new ReceiptWrites(node, executor)),
+                                new ReceiptWrites(node, executor),
+                                node.cache()),
                         node.ports().tracer(),
                         node.deliveryMeters(),
                         executor),
                 new FrameCache(),
+                new OutputScheduler(node.cache(), executor, node.ports().meters()),
                 new PendingRequests.OfLoop(node.settings()),
                 new CommitTimer(node.ports().sessions(), executor, node.settings()),
                 new PendingFlushes(executor),

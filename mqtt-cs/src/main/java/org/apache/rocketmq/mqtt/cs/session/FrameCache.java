@@ -21,7 +21,7 @@ import org.apache.rocketmq.mqtt.cs.codec.SharedBytes;
 public final class FrameCache {
 
     static final int MAX_ENTRIES = 1_024;
-    static final int MAX_BYTES = 4 << 20;
+    static final int MAX_BYTES = 1 << 20;
 
     private final List<Map<Message, PublishFrame>> frames = Arrays.stream(Qos.values())
             .<Map<Message, PublishFrame>>map(qos -> new IdentityHashMap<>())

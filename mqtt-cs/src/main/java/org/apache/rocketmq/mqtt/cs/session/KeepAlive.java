@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,17 +18,17 @@ final class KeepAlive implements Runnable {
 
     private final EventExecutor loop;
     private final ClientConnection connection;
-    private final InboundFlow inbound;
+    private final BooleanSupplier waitsForGateway;
     private final long timeoutNanos;
     private long receivedAt;
     private boolean expired;
     private @Nullable Future<?> timer;
 
     /** @param seconds more than 0 */
-    KeepAlive(ClientConnection connection, InboundFlow inbound, int seconds) {
+    KeepAlive(ClientConnection connection, BooleanSupplier waitsForGateway, int seconds) {
         this.loop = connection.executor();
         this.connection = connection;
-        this.inbound = inbound;
+        this.waitsForGateway = waitsForGateway;
         this.timeoutNanos = TimeUnit.SECONDS.toNanos(seconds) * 3 / 2;
     }
 
@@ -49,8 +49,8 @@ final class KeepAlive implements Runnable {
 
     @Override
     public void run() {
-        if (inbound.isThrottled()) {
-            received(); // the client may have sent packets that the gateway has not read
+        if (waitsForGateway.getAsBoolean()) {
+            received(); // the client may have sent packets that the gateway has not read, or wait for the rest of one
         }
         long left = receivedAt + timeoutNanos - loop.ticker().nanoTime();
         if (left > 0) {

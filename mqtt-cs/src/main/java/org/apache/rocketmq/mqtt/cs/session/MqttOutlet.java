@@ -20,12 +20,14 @@ import org.apache.rocketmq.mqtt.cs.codec.PublishTail;
 import org.apache.rocketmq.mqtt.cs.deliver.OutgoingMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.Outlet;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
+import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the messages of one client to its channel, as packets of its version of MQTT. Event loop only. */
 public final class MqttOutlet implements Outlet {
 
     private final Channel channel;
+    private final ClientOutput output;
     private final FrameCache frames;
     private final @Nullable PublishEncoder encoder;
     private final boolean bridge;
@@ -34,8 +36,10 @@ public final class MqttOutlet implements Outlet {
      * @param encoder for a client of MQTT 5.0; null for MQTT 3.x
      * @param bridge whether the client of MQTT 3.x is a bridge from another server
      */
-    public MqttOutlet(Channel channel, FrameCache frames, @Nullable PublishEncoder encoder, boolean bridge) {
+    public MqttOutlet(
+            Channel channel, ClientOutput output, FrameCache frames, @Nullable PublishEncoder encoder, boolean bridge) {
         this.channel = channel;
+        this.output = output;
         this.frames = frames;
         this.encoder = encoder;
         this.bridge = bridge;
@@ -59,7 +63,33 @@ public final class MqttOutlet implements Outlet {
 
     @Override
     public void send(OutgoingMessage outgoing) {
-        write(encoder == null ? encode(outgoing) : encode(outgoing, encoder));
+        if (output.isLarge(outgoing.message().payload().size())) {
+            output.writeLarge(encodeHead(outgoing), outgoing.message(), outgoing.source(), ClientOutput.Framing.NONE);
+        } else {
+            write(encoder == null ? encode(outgoing) : encode(outgoing, encoder));
+        }
+    }
+
+    /** Whether a packet is a PINGRESP or an acknowledgement of a message, which need not wait for deliveries. */
+    static boolean mayOvertake(ByteBuf packet) {
+        return switch (PacketType.of(packet.getUnsignedByte(packet.readerIndex()) >> 4)) {
+            case PUBACK, PUBREC, PUBREL, PUBCOMP, PINGRESP -> true;
+            default -> false;
+        };
+    }
+
+    private ByteBuf encodeHead(OutgoingMessage outgoing) {
+        if (encoder != null) {
+            return encoder.encodeHead(outgoing.message(), headOf(outgoing), channel.alloc());
+        }
+        return PublishFrame.head(
+                        outgoing.message(),
+                        outgoing.qos(),
+                        outgoing.isRepeated(),
+                        isRetained(outgoing),
+                        channel.alloc(),
+                        0)
+                .give(outgoing.packetId());
     }
 
     /** A repeated message has DUP = 1: the client may have received it [MQTT-3.3.1-1]. */
@@ -75,15 +105,18 @@ public final class MqttOutlet implements Outlet {
                 .give(packetId);
     }
 
-    private ByteBuf encode(OutgoingMessage outgoing, PublishEncoder mqtt5) {
-        PublishEncoder.Head head = new PublishEncoder.Head(
+    private PublishEncoder.Head headOf(OutgoingMessage outgoing) {
+        return new PublishEncoder.Head(
                 outgoing.qos(),
                 outgoing.packetId(),
                 outgoing.isRepeated(),
                 isRetained(outgoing),
                 identifiersOf(outgoing.options()));
+    }
+
+    private ByteBuf encode(OutgoingMessage outgoing, PublishEncoder mqtt5) {
         PublishTail tail = outgoing.hasOtherReaders() ? frames.tail(outgoing.message(), channel.alloc()) : null;
-        return mqtt5.encode(outgoing.message(), head, tail, channel.alloc());
+        return mqtt5.encode(outgoing.message(), headOf(outgoing), tail, channel.alloc());
     }
 
     /** A live message keeps the flag on request [MQTT5-3.3.1-12] [MQTT5-3.3.1-13]; with MQTT 3.x only for a bridge [MQTT-3.3.1-9]. */
@@ -141,6 +174,6 @@ public final class MqttOutlet implements Outlet {
     /** Reading also stops for a client that does not read itself: then the missing acknowledgements are its fault. */
     @Override
     public boolean mayHaveUnreadAcknowledgements() {
-        return !channel.config().isAutoRead() && channel.isWritable();
+        return (!channel.config().isAutoRead() && channel.isWritable()) || output.isDelayed();
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Observation;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.cs.deliver.DeliveryMeters;
 import org.apache.rocketmq.mqtt.cs.group.SharedGroups;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.guard.OverloadMonitor;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
 /** What the sessions of a node share. Safe for any thread. */
 public record NodeServices(
@@ -24,6 +26,7 @@ public record NodeServices(
         Permissions permissions,
         SessionMeters meters,
         DeliveryMeters deliveryMeters,
+        MessageCache cache,
         ConnectionRegistry registry,
         SharedGroups groups,
         Takeovers takeovers,
@@ -71,6 +74,12 @@ public record NodeServices(
                 permissions,
                 meters,
                 new DeliveryMeters(ports.meters()),
+                new MessageCache(
+                        ports.queues(),
+                        devices.replays(),
+                        ports.retained(),
+                        () -> ports.nodes().allSupport(Feature.FLEETS),
+                        ports.meters()),
                 registry,
                 new SharedGroups(ports.peers(), ports.nodes(), ports.meters()),
                 takeovers,

@@ -24,6 +24,7 @@ import org.apache.rocketmq.mqtt.cs.access.ThrottleReason;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow;
 import org.apache.rocketmq.mqtt.cs.group.QueueMember;
+import org.apache.rocketmq.mqtt.cs.memory.OutputScheduler;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,10 @@ public final class ServiceSession {
 
     public Permissions permissions() {
         return node.permissions();
+    }
+
+    public OutputScheduler outputs() {
+        return loop.outputs();
     }
 
     public SessionOwner owner() {

@@ -38,6 +38,7 @@ import org.apache.rocketmq.mqtt.cs.codec.Property;
 import org.apache.rocketmq.mqtt.cs.codec.PublishEncoder;
 import org.apache.rocketmq.mqtt.cs.deliver.Receiver;
 import org.apache.rocketmq.mqtt.cs.deliver.SessionDelivery;
+import org.apache.rocketmq.mqtt.cs.memory.ClientOutput;
 import org.apache.rocketmq.mqtt.cs.persist.SessionWriter;
 import org.apache.rocketmq.mqtt.cs.session.SessionOwnership.Owned;
 import org.apache.rocketmq.mqtt.cs.transport.ActivityHandler;
@@ -71,6 +72,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
     private final NodeServices node;
     private final Channel channel;
     private final InboundFlow inbound;
+    final ClientOutput output;
     private final SessionOwnership ownership;
 
     /** Largest packet that the client accepts. */
@@ -131,6 +133,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.node = loop.node();
         this.channel = channel;
         this.inbound = inbound;
+        this.output = new ClientOutput(channel, loop.outputs(), MqttOutlet::mayOvertake);
         this.ownership = ownership;
         this.maxPacketSize = client.requested().maxPacketSize();
         this.encoder = client.dialect().isMqtt5()
@@ -153,15 +156,16 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
                 node.permissions(),
                 node.settings().clientLimits());
         this.disconnects = new DisconnectFlow(this, node.settings().serverReference());
-        this.keepAlive =
-                client.keepAliveSeconds() == 0 ? null : new KeepAlive(this, inbound, client.keepAliveSeconds());
+        this.keepAlive = client.keepAliveSeconds() == 0
+                ? null
+                : new KeepAlive(this, () -> inbound.isThrottled() || output.isDelayed(), client.keepAliveSeconds());
         inbound.limitAliases(node.settings().clientLimits().maxTopicLength());
     }
 
     private SessionDelivery newDelivery(SessionWriter writer) {
         PacketProperties requested = client.requested();
-        MqttOutlet outlet =
-                new MqttOutlet(channel, loop.frames(), encoder, client.dialect().isBridge());
+        MqttOutlet outlet = new MqttOutlet(
+                channel, output, loop.frames(), encoder, client.dialect().isBridge());
         int receiveMaximum = (int) requested.number(
                 Property.RECEIVE_MAXIMUM, client.dialect().isBridge() ? IN_FLIGHT_OF_BRIDGE : MOST_IN_FLIGHT);
         Receiver receiver = outlet.receiver(client.id(), node.settings(), receiveMaximum);
@@ -193,6 +197,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         node.meters().connections.up();
         channel.config().setAutoClose(false); // after a failed write, the socket may still have packets to read
         channel.pipeline().addFirst(new ActivityHandler(this::noticed));
+        channel.pipeline().addBefore(NAME, "output", output);
         if (channel instanceof FrontConnection && inbound instanceof PacketDecoder decoder) {
             departure = new Departure(this, node, ownership, channel, decoder);
             channel.pipeline().addBefore(NAME, "departure", departure);
@@ -405,15 +410,15 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             bytes.release();
             return;
         }
-        long backlog = channel.bytesBeforeWritable();
+        int memory = ClientOutput.memoryOf(bytes);
         channel.write(bytes, channel.voidPromise());
         if (!unflushed) {
             unflushed = true;
             loop.flushes().add(this);
         }
         if (!channel.isWritable() && channel.unsafe().outboundBuffer() != null) { // null after a failed write
-            unreadAnswers += channel.bytesBeforeWritable() - backlog;
-            if (unreadAnswers > 2L * node.settings().writeBufferHigh()) {
+            unreadAnswers += memory;
+            if (unreadAnswers > 2L * channel.config().getWriteBufferHighWaterMark()) {
                 inbound.hold(HoldReason.UNREAD);
             }
         }
@@ -536,7 +541,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
             endInput(DisconnectReason.CONNECTION_LOST);
         } else if (event == ChannelOutputShutdownEvent.INSTANCE) { // a write has failed: read up to the end
             inbound.release(HoldReason.UNREAD);
-        } else if (event instanceof LinkActivity activity) { // from a front
+        } else if (event instanceof LinkActivity activity) { // from a front, or from the output
             noticed(activity);
         } else if (event instanceof Fault fault) { // from TLS or WebSocket
             reject(fault);

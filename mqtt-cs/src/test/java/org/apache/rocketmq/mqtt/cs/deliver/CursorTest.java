@@ -38,6 +38,7 @@ final class CursorTest {
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
+            fakes.newCache(),
             fakes.tracer,
             new DeliveryMeters(fakes.meters),
             loopThatStandsStill.eventLoop());

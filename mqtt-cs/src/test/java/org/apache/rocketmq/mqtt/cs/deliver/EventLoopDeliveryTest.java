@@ -26,6 +26,7 @@ final class EventLoopDeliveryTest {
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
+            fakes.newCache(),
             fakes.tracer,
             new DeliveryMeters(fakes.meters),
             channel.eventLoop());

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -15,7 +16,8 @@ final class InflightTest {
 
     @Test
     void listsMessagesInTheOrderOfTheirSendingWhenPacketIdsBeginAgain() {
-        Inflight inflight = new Inflight(8, new Gauge(new CountingMeters(), "inflight"));
+        Inflight inflight = new Inflight(
+                8, new Gauge(new CountingMeters(), "inflight"), MemoryBudget.ofGateway(0, new CountingMeters()));
         inflight.restore(new Delivery(2, Qos.AT_LEAST_ONCE, false, SOURCE));
         inflight.restore(new Delivery(65_534, Qos.AT_LEAST_ONCE, false, SOURCE));
         for (int i = 0; i < 4; i++) {

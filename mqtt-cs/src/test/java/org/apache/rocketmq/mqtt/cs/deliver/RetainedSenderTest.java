@@ -46,6 +46,7 @@ final class RetainedSenderTest {
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
+            fakes.newCache(),
             fakes.tracer,
             new DeliveryMeters(fakes.meters),
             loopThatStandsStill.eventLoop());

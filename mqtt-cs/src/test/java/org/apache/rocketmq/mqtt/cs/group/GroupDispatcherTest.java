@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -18,10 +19,12 @@ import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup;
 import org.apache.rocketmq.mqtt.cs.deliver.SharedGroup.Reason;
+import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,12 +36,13 @@ final class GroupDispatcherTest {
     private static final Claim GROUP = new Claim(new ClientId("group"), 1);
 
     private final List<GroupMessage> finished = new ArrayList<>();
+    private final MessageCache cache = new FakePorts().newCache();
     private boolean writable;
     private int expired;
     private long lastOffset;
 
     private GroupDispatcher dispatcher(Distribution distribution) {
-        GroupDispatcher dispatcher = new GroupDispatcher(new Recorder(), distribution, () -> 0);
+        GroupDispatcher dispatcher = new GroupDispatcher(new Recorder(), distribution, () -> 0, cache.budget());
         dispatcher.resumed(Set.of());
         return dispatcher;
     }
@@ -85,7 +89,7 @@ final class GroupDispatcherTest {
         }
 
         List<String> payloads() {
-            return has.stream().map(each -> each.message().payload().utf8()).toList();
+            return has.stream().map(each -> each.head().payload().utf8()).toList();
         }
     }
 
@@ -93,12 +97,9 @@ final class GroupDispatcherTest {
         long offset = lastOffset++;
         Message message = new Message(
                 new TopicName(topic), Payload.ofUtf8(topic + offset), Qos.AT_LEAST_ONCE, false, new ClientId(topic));
+        Delivery.Queued source = new Delivery.Queued(new QueueName("q"), "b", offset, offset);
         return new GroupMessage(
-                GROUP,
-                (int) offset + 1,
-                Qos.AT_LEAST_ONCE,
-                new Delivery.Queued(new QueueName("q"), "b", offset, offset),
-                message);
+                GROUP, (int) offset + 1, Qos.AT_LEAST_ONCE, source, cache.keep(message, source), 0, false, 0);
     }
 
     private void dispatch(GroupDispatcher dispatcher, String... topics) {
@@ -213,7 +214,7 @@ final class GroupDispatcherTest {
 
     private static Set<TopicName> topics(Member member) {
         Set<TopicName> topics = new HashSet<>();
-        member.has.forEach(each -> topics.add(each.message().topic()));
+        member.has.forEach(each -> topics.add(each.head().topic()));
         return topics;
     }
 
@@ -321,7 +322,7 @@ final class GroupDispatcherTest {
             assertThat(finished).as("run %d", run).hasSize((int) lastOffset).doesNotHaveDuplicates();
             for (String topic : List.of("t0", "t1", "t2")) {
                 assertThat(finished.stream()
-                                .filter(each -> each.message().topic().value().equals(topic))
+                                .filter(each -> each.head().topic().value().equals(topic))
                                 .map(each -> each.source().offset()))
                         .as("run %d, order of %s", run, topic)
                         .isSorted();
@@ -333,7 +334,8 @@ final class GroupDispatcherTest {
     void givesNoMessageThatHasExpiredWhileItWaited_MQTT5_3_3_2_5() {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
         GroupMessage first = message("a");
-        GroupMessage late = new GroupMessage(GROUP, first.packetId(), first.qos(), first.source(), first.message(), 1);
+        GroupMessage late =
+                new GroupMessage(GROUP, first.packetId(), first.qos(), first.source(), first.content(), 1, false, 0);
         dispatcher.dispatch(late);
         dispatch(dispatcher, "b");
         Member member = new Member("member", 5);
@@ -344,8 +346,8 @@ final class GroupDispatcherTest {
         assertThat(expired).isOne();
     }
 
-    private GroupDispatcher queue(GroupMemory.Budget budget) {
-        GroupDispatcher queue = GroupDispatcher.ofQueue(new Recorder(), () -> 0, budget);
+    private GroupDispatcher queue() {
+        GroupDispatcher queue = GroupDispatcher.ofQueue(new Recorder(), () -> 0, cache.budget());
         queue.resumed(Set.of());
         return queue;
     }
@@ -355,14 +357,16 @@ final class GroupDispatcherTest {
         Message large = new Message(new TopicName("a"), Payload.of(new byte[1 << 20]), Qos.AT_LEAST_ONCE, false, null);
         while (writable) {
             GroupMessage next = message("a");
-            dispatcher.dispatch(new GroupMessage(GROUP, next.packetId(), next.qos(), next.source(), large));
+            next.content().release();
+            dispatcher.dispatch(new GroupMessage(
+                    GROUP, next.packetId(), next.qos(), next.source(), cache.keep(large, next.source()), 0, false, 0));
         }
         dispatcher.sendToMembers();
     }
 
     @Test
     void limitsTheBytesOfAConsumerAndOfAQueue() {
-        GroupDispatcher queue = queue(new GroupMemory.Budget(Long.MAX_VALUE));
+        GroupDispatcher queue = queue();
         List<Member> consumers = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             consumers.add(join(queue, "consumer" + i, 100));
@@ -379,11 +383,11 @@ final class GroupDispatcherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void consumersGetOneMessageAtATimeUntilAnotherQueueFreesMemory(boolean isClosed) {
-        GroupMemory.Budget budget = new GroupMemory.Budget(4 << 20);
-        GroupDispatcher first = queue(budget);
+        cache.budget().add(Use.SESSIONS, cache.budget().room(Use.SESSIONS) - 800); // room for four heads
+        GroupDispatcher first = queue();
         Member slow = join(first, "slow", 100);
         fill(first);
-        GroupDispatcher second = queue(budget);
+        GroupDispatcher second = queue();
         Member other = join(second, "other", 100);
         fill(second);
         assertThat(slow.has).hasSize(4);

@@ -74,7 +74,7 @@ final class QueueConsumersTest extends QueueTestBase {
         user.member.bury(rejected, "rejected");
 
         assertThat(user.drain()).containsExactly("1", "2");
-        assertThat(fakes.store.buried()).containsExactly(rejected.message());
+        assertThat(fakes.store.buried()).containsExactly(rejected.head());
     }
 
     @Test

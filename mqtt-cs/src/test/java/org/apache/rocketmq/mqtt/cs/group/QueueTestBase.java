@@ -128,7 +128,11 @@ abstract class QueueTestBase {
     }
 
     private static String text(GroupMessage message) {
-        return new String(message.message().payload().bytes(), StandardCharsets.UTF_8)
+        return new String(
+                        Objects.requireNonNull(message.content().get())
+                                .payload()
+                                .bytes(),
+                        StandardCharsets.UTF_8)
                 + (message.isRedelivered() ? " again" : "");
     }
 

@@ -56,6 +56,7 @@ public final class Broker {
     private final InterruptedSends interruptedSends = new InterruptedSends();
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
+    private final RequestQueue backlogReads = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue referenceReads = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue skipPulls = new RequestQueue(MAX_SKIP_PULLS);
     private final AtomicValue<CommitLogState> commitLog;
@@ -286,6 +287,11 @@ public final class Broker {
     /** For the pulls of entries that are only skipped, so that they delay no others and take little memory. */
     public RequestQueue skipPulls() {
         return skipPulls;
+    }
+
+    /** For the messages of clients that are behind, which would all be late if a fleet asked at once. */
+    public RequestQueue backlogReads() {
+        return backlogReads;
     }
 
     /** For the messages that references name. Live deliveries need them, so they do not wait behind searches. */

@@ -30,15 +30,18 @@ record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGenerat
     CompletionStage<Slice> fetch(@Nullable Start start, long offset, int max) {
         meters.catchUpPulls.increment();
         long startNanos = System.nanoTime();
-        return inOneGeneration(start, () -> reader.read(offset, max, 0)).thenApply(result -> {
-            meters.catchUpLatency.recordNanos(System.nanoTime() - startNanos);
-            if (!result.messages().isEmpty()) {
-                return new Slice(
-                        result.messages(), result.first() + result.messages().size());
-            }
-            PullResponse response = result.response();
-            return new Slice(List.of(), Math.max(offset, Math.max(response.min(), response.next())));
-        });
+        return inOneGeneration(
+                        start, () -> reader.queue().broker().backlogReads().run(() -> reader.read(offset, max, 0)))
+                .thenApply(result -> {
+                    meters.catchUpLatency.recordNanos(System.nanoTime() - startNanos);
+                    if (!result.messages().isEmpty()) {
+                        return new Slice(
+                                result.messages(),
+                                result.first() + result.messages().size());
+                    }
+                    PullResponse response = result.response();
+                    return new Slice(List.of(), Math.max(offset, Math.max(response.min(), response.next())));
+                });
     }
 
     /** Passes unwanted entries; fails with category RETRY if the log generation changed. */

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -23,10 +25,12 @@ final class QueueWindow {
     static final int MAX_MESSAGES = 4_096;
 
     private final Memory memory;
+    private final MemoryBudget.Entry cached;
     private volatile MessageWindow messages = MessageWindow.emptyAt(0);
     private volatile @Nullable Start start; // null until the first offset is found
     private final UnreadMessages unread = new UnreadMessages();
     private long weight;
+    private long announcedWeight;
     private boolean closed;
 
     /** The log position after the last message that is before the window. */
@@ -48,6 +52,7 @@ final class QueueWindow {
 
     QueueWindow(Memory memory) {
         this.memory = memory;
+        this.cached = memory.budget.newEntry(this::clear); // subscribers then fetch for themselves
     }
 
     MessageWindow messages() {
@@ -127,7 +132,7 @@ final class QueueWindow {
         if (content != null) {
             note(content.message(), position);
         }
-        if (closed || !unread.announce(position, content, memory.windowLimit())) {
+        if (closed || !unread.announce(position, content, memory.announcedLimit(announcedWeight))) {
             updateUnread();
             return false;
         }
@@ -161,7 +166,12 @@ final class QueueWindow {
         start = next; // last, so that a thread that reads the start first never finds an older window
     }
 
-    synchronized void append(List<StoredMessage> added) {
+    void append(List<StoredMessage> added) {
+        add(added);
+        memory.budget.trim();
+    }
+
+    private synchronized void add(List<StoredMessage> added) {
         for (StoredMessage entry : added) {
             if (entry.isDeliverable()) {
                 note(entry.message(), entry.commitLogOffset());
@@ -208,6 +218,9 @@ final class QueueWindow {
         long weightBefore = weight;
         weight = next.weight() + unread.weight();
         memory.add(weight - weightBefore);
+        memory.budget.add(Use.ANNOUNCED, unread.weight() - announcedWeight);
+        announcedWeight = unread.weight();
+        cached.resize(next.weightInMemory());
         messages = next.withEarly(unread.early());
         updateUnread();
     }
@@ -218,14 +231,14 @@ final class QueueWindow {
         /** Bytes of one window while the node has memory left. */
         private static final long LARGE_WINDOW = 4 << 20;
 
-        /** Bytes of one window when the node's limit is reached. */
+        /** Bytes of one window when the node's memory is scarce. */
         private static final long SMALL_WINDOW = 64 << 10;
 
-        private final long limit;
+        final MemoryBudget budget;
         private final AtomicLong used = new AtomicLong();
 
-        Memory(long limit) {
-            this.limit = limit;
+        Memory(MemoryBudget budget) {
+            this.budget = budget;
         }
 
         void add(long bytes) {
@@ -233,7 +246,12 @@ final class QueueWindow {
         }
 
         long windowLimit() {
-            return used.get() < limit ? LARGE_WINDOW : SMALL_WINDOW;
+            return budget.isScarce() ? SMALL_WINDOW : LARGE_WINDOW;
+        }
+
+        /** For a window with so many announced bytes. Large messages leave room for the small ones of other queues. */
+        long announcedLimit(long present) {
+            return Math.min(LARGE_WINDOW, present + budget.room(Use.ANNOUNCED) / 2);
         }
 
         long used() {

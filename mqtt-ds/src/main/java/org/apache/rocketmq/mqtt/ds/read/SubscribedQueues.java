@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -38,7 +39,7 @@ import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.jspecify.annotations.Nullable;
 
 /** The light queues with subscribers on this node, read at a broker from the first message on. Thread-safe. */
-public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener {
+public final class SubscribedQueues implements LightQueues, ArrivalListener, BrokerListener, MemoryBudget.Owner {
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
 
@@ -78,7 +79,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         LmqMeters lmqMeters = new LmqMeters(meters);
         this.fillers = new OffsetFillers(
                 cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"), lmqMeters.displaced);
-        QueueWindow.Memory memory = new QueueWindow.Memory(settings.windowMemory());
+        QueueWindow.Memory memory = new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters));
         this.context = new QueueReaderContext(
                 scheduler,
                 cluster.eventLoops(),
@@ -100,6 +101,11 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                         .mapToInt(queue -> queue.readers().size())
                         .sum());
         meters.gauge("mqtt_window_bytes", memory::used);
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return context.memory().budget;
     }
 
     @Override
@@ -187,7 +193,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     @Override
     public CompletionStage<Optional<StoredMessage>> read(Delivery.Queued entry) {
-        return ask(entry.broker(), broker -> reader(entry.queue(), broker).readAt(entry.offset(), entry.place()));
+        return ask(
+                entry.broker(),
+                broker -> broker.backlogReads()
+                        .run(() -> reader(entry.queue(), broker).readAt(entry.offset(), entry.place())));
     }
 
     private <T> CompletionStage<T> ask(String name, Function<Broker, CompletionStage<T>> request) {

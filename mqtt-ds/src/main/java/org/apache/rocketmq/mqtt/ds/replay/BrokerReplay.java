@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -22,7 +23,6 @@ final class BrokerReplay {
     /** Of new messages that the client has not taken. */
     private static final long MOST_BYTES = 2 << 20;
 
-    private static final long BYTES_WITHOUT_MEMORY = 64 << 10;
     private static final Backoff IDLE = new Backoff(20, 500);
 
     final Broker broker;
@@ -34,7 +34,7 @@ final class BrokerReplay {
     private final Runnable onChange;
     private final ArrayDeque<LogEntry> fromTail = new ArrayDeque<>(0);
     private long bytesFromTail;
-    private long reportedBytes;
+    private final MemoryBudget.Entry cached;
 
     /** The client has had the messages before this log position; -1 until one was new enough for {@link #sinceMillis}. */
     private long position;
@@ -57,6 +57,7 @@ final class BrokerReplay {
     private long checkedPosition;
 
     private @Nullable LogEntry next;
+    private long nextMillis = Long.MIN_VALUE;
     private boolean isReading;
     private boolean isClosed;
     private int failures;
@@ -80,6 +81,7 @@ final class BrokerReplay {
         this.sinceMillis = from.sinceMillis();
         this.position = from.at(broker.name());
         this.onChange = onChange;
+        this.cached = context.memory.newEntry(() -> context.thread.execute(this::evict));
         startScan();
     }
 
@@ -131,10 +133,16 @@ final class BrokerReplay {
         return next;
     }
 
+    /** When the next message was stored, if it was evicted; otherwise the lowest value. */
+    long nextMillis() {
+        return nextMillis;
+    }
+
     /** The client gets the result of {@link #peek}. */
     void advance() {
         position = Math.max(position, Objects.requireNonNull(next).position() + 1);
         next = null;
+        nextMillis = Long.MIN_VALUE;
     }
 
     private boolean isUnsent(LogEntry entry) {
@@ -243,7 +251,7 @@ final class BrokerReplay {
 
     void newAdded() {
         onChange.run();
-        if (bytesFromTail > (context.lacksMemory() ? BYTES_WITHOUT_MEMORY : MOST_BYTES)) {
+        if (bytesFromTail > MOST_BYTES) {
             startScan();
             onChange.run();
         }
@@ -251,12 +259,26 @@ final class BrokerReplay {
 
     /** The client takes no messages now. What was read ahead stays only while there is memory. */
     void rest() {
-        if (scan != null && !isReading && context.lacksMemory()) {
+        long bytes = bytesFromTail
+                + (scan == null ? 0 : scan.bytes())
+                + (next == null ? 0 : next.stored().weight());
+        cached.resize(isClosed ? 0 : bytes);
+        context.memory.trim();
+    }
+
+    private void evict() {
+        if (isClosed) {
+            return;
+        }
+        if (next != null) {
+            nextMillis = next.stored().storedAtMillis();
+        }
+        if (next != null || bytesFromTail > 0) {
+            startScan();
+        } else if (scan != null) {
             scan.rewind();
         }
-        long bytes = isClosed ? 0 : bytesFromTail + (scan == null ? 0 : scan.bytes());
-        context.bytes += bytes - reportedBytes;
-        reportedBytes = bytes;
+        onChange.run();
     }
 
     void close() {

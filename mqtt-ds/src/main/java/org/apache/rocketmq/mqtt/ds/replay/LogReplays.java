@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -69,11 +70,12 @@ public final class LogReplays implements Replays, AutoCloseable {
             boolean hasPrivateP2p,
             BooleanSupplier allSupport,
             ReplaySettings settings,
+            MemoryBudget memory,
             LongSupplier liveMessages,
             Scheduler scheduler,
             Meters meters) {
         thread.allowCoreThreadTimeOut(true);
-        this.context = new ReplayContext(cluster, parents, settings, liveMessages, thread, scheduler, meters);
+        this.context = new ReplayContext(cluster, parents, settings, memory, liveMessages, thread, scheduler, meters);
         this.hasPrivateP2p = hasPrivateP2p;
         this.allSupport = allSupport;
         this.most = settings.most();

@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.ds.replay;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -169,6 +171,7 @@ final class MergedScan {
         long known = settled;
         List<CompletableFuture<Integer>> reads = queues.stream()
                 .filter(queue -> queue.peek() == null)
+                .filter(queue -> !queue.hasLargeMessages || queue.completeTo == needed)
                 .filter(queue -> looksForNews || queue.backlog() > 0 || queue.completeTo == needed)
                 .map(queue -> read(queue, known).toCompletableFuture())
                 .toList();
@@ -178,8 +181,24 @@ final class MergedScan {
                         done -> reads.stream().mapToInt(CompletableFuture::join).sum());
     }
 
+    /** The other queues remember where their next message is, and read it again when it is the earliest. */
+    private void keepOneLargeRead() {
+        queues.stream()
+                .filter(queue -> queue.hasLargeMessages && queue.peek() != null)
+                .sorted(Comparator.comparingLong(
+                        queue -> Objects.requireNonNull(queue.peek()).position()))
+                .skip(1)
+                .toList()
+                .forEach(QueueScan::rewind);
+    }
+
     private CompletionStage<Integer> read(QueueScan queue, long known) {
         return queue.read(known)
+                .whenComplete((examined, fault) -> {
+                    if (fault == null) {
+                        keepOneLargeRead();
+                    }
+                })
                 .exceptionallyComposeAsync(
                         fault -> {
                             if (!readsMaster() // a slave learns of a new topic only after a minute

@@ -57,6 +57,9 @@ final class QueueScan {
 
     long bytes;
 
+    /** Whether the last read brought a message that is too large to be read ahead. */
+    boolean hasLargeMessages;
+
     /** Messages that were added to the queue since its first read. */
     long added;
 
@@ -203,6 +206,7 @@ final class QueueScan {
                 }
             }
         }
+        hasLargeMessages = bytes > 2L * BYTES_PER_READ;
         if (!messages.isEmpty()) {
             readTo = Math.max(readTo, LogEntry.behind(messages.get(messages.size() - 1), queue.broker()));
             seenTo = Math.max(seenTo, readTo);

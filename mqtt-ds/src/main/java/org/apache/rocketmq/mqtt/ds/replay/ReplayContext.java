@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -31,17 +32,16 @@ final class ReplayContext {
     final Meters.Counter examined;
     final ReplayPace pace;
     final DeletedHistory deleted;
+    final MemoryBudget memory;
     private final Scheduler scheduler;
-    private final long mostBytes;
-    private final Map<Broker, RequestQueue> turns = new HashMap<>();
 
-    /** Messages that replays have read, and that their clients have not taken yet. */
-    long bytes;
+    private final Map<Broker, RequestQueue> turns = new HashMap<>();
 
     ReplayContext(
             Cluster cluster,
             ParentTopics parents,
             ReplaySettings settings,
+            MemoryBudget memory,
             LongSupplier liveMessages,
             Executor thread,
             Scheduler scheduler,
@@ -52,12 +52,8 @@ final class ReplayContext {
         this.scheduler = scheduler;
         this.pace = new ReplayPace(settings, liveMessages, System.nanoTime());
         this.deleted = new DeletedHistory(cluster.calls().admin()::logStart, this::after, meters);
-        this.mostBytes = settings.memory();
+        this.memory = memory;
         this.examined = meters.counter("mqtt_replay_examined");
-    }
-
-    boolean lacksMemory() {
-        return bytes > mostBytes;
     }
 
     void after(long millis, Runnable task) {

@@ -7,6 +7,6 @@ package org.apache.rocketmq.mqtt.ds.replay;
  * @param most replays at a time
  * @param messagesPerSecond old messages that all replays together examine
  * @param sharePercent of the time in which they do so while the gateway has live messages
- * @param memory bytes of messages that are read ahead
+ * @param memory has no effect: replays share the gateway's memory budget
  */
 public record ReplaySettings(int most, int messagesPerSecond, int sharePercent, long memory) {}

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.ReplayPosition;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.internal.Replays.Entry;
@@ -93,7 +94,8 @@ final class TopicReplay {
     private List<Entry> take() {
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
-        for (BrokerReplay source = earliest(); source != null && bytes < PAGE_BYTES; source = earliest()) {
+        long most = Math.min(PAGE_BYTES, context.memory.allowance(Use.SESSIONS));
+        for (BrokerReplay source = earliest(); source != null && bytes < most; source = earliest()) {
             StoredMessage message = Objects.requireNonNull(source.peek()).stored();
             source.advance();
             entries.add(new Entry(source.broker.name(), message));
@@ -108,16 +110,18 @@ final class TopicReplay {
     private @Nullable BrokerReplay earliest() {
         BrokerReplay earliest = null;
         long millis = Long.MAX_VALUE;
-        boolean mustWait = false;
+        long unreadMillis = Long.MAX_VALUE;
         for (BrokerReplay each : brokers.values()) {
             LogEntry first = each.peek();
-            mustWait |= first == null && !each.isLive() && each.problem() == null;
+            if (first == null && !each.isLive() && each.problem() == null) {
+                unreadMillis = Math.min(unreadMillis, each.nextMillis());
+            }
             if (first != null && first.stored().storedAtMillis() < millis) {
                 earliest = each;
                 millis = first.stored().storedAtMillis();
             }
         }
-        return mustWait ? null : earliest;
+        return unreadMillis < millis ? null : earliest;
     }
 
     private StartPoint reached() {

@@ -4,14 +4,17 @@ package org.apache.rocketmq.mqtt.ds.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class QueueWindowTest {
 
-    private final QueueWindow window = new QueueWindow(new QueueWindow.Memory(1_000_000));
+    private final QueueWindow window =
+            new QueueWindow(new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())));
 
     @BeforeEach
     void readTwoMessages() {

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -85,7 +86,7 @@ final class SharedQueueReaderTest {
                         scheduler,
                         new EventLoops(),
                         HOLD_MILLIS,
-                        new QueueWindow.Memory(1_000_000),
+                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
                         lmqMeters,
                         cluster.commitLogs()::refresh,
                         (queue, at, position) -> {},

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -125,7 +126,7 @@ final class SubscribedQueueTest {
                         scheduler,
                         new EventLoops(),
                         0,
-                        new QueueWindow.Memory(1),
+                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
                         meters,
                         asked -> CompletableFuture.completedStage(null),
                         (queue, broker, position) -> {},

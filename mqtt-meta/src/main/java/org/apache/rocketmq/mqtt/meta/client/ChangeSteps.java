@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.meta.command.SessionParts;
 
@@ -51,7 +51,8 @@ final class ChangeSteps {
                 continue;
             }
             // follows the removal of the position that it replaces
-            boolean isSecondHalf = change instanceof SessionChange.Moved moved && RetainedPosition.isName(moved.queue());
+            boolean isSecondHalf =
+                    change instanceof SessionChange.Moved moved && RetainedPosition.isName(moved.queue());
             if (bytes >= BYTES_PER_STEP && !isSecondHalf) {
                 step = new ArrayList<>();
                 steps.add(step);

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.memory;
+
+import io.netty.util.concurrent.EventExecutor;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
+import org.apache.rocketmq.mqtt.common.internal.Replays;
+import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.StoredMessage;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.port.LightQueues;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
+
+/** Keeps the messages that wait for the clients of a gateway, each payload once, and reads them again. Thread-safe. */
+public final class MessageCache {
+    /** To evict a smaller payload would free hardly more than its entry costs. */
+    private static final int MIN_EVICTED = 512;
+
+    final RereadQueue waiting = new RereadQueue();
+    private final MemoryBudget budget;
+    private final LightQueues queues;
+    private final Replays replays;
+    private final RetainedStore retained;
+    private final BooleanSupplier mayStoreReferences;
+    private final Meters.Counter rereads;
+
+    /** The large payloads that have holders, by their fingerprints. */
+    private final Map<Long, CachedPayload> shared = new ConcurrentHashMap<>();
+
+    /**
+     * @param queues their budget is used, if they have one
+     * @param mayStoreReferences whether all gateways understand a {@link RetainedReference}
+     */
+    public MessageCache(
+            LightQueues queues,
+            Replays replays,
+            RetainedStore retained,
+            BooleanSupplier mayStoreReferences,
+            Meters meters) {
+        this.mayStoreReferences = mayStoreReferences;
+        this.budget = queues instanceof MemoryBudget.Owner owner
+                ? owner.memory()
+                : MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, meters);
+        this.queues = queues;
+        this.replays = replays;
+        this.retained = new SharedRetainedReads(retained);
+        this.rereads = meters.counter("mqtt_memory_rereads");
+        meters.gauge("mqtt_memory_waiting", waiting::size);
+    }
+
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /** The store, with one read for the clients that ask the same. */
+    public RetainedStore retained() {
+        return retained;
+    }
+
+    /** The caller must release the result. */
+    public CachedMessage keep(Message message, Delivery.Source source) {
+        Payload payload = message.payload();
+        boolean stays =
+                payload.size() < MIN_EVICTED || (source instanceof Delivery.Held held && !RetainedReference.is(held));
+        return new CachedMessage(message, source, stays ? null : cache(payload), this);
+    }
+
+    /** Like {@link #keep}, for a message of the retained store. */
+    public CachedMessage keepRetained(Message message) {
+        return keep(
+                message,
+                message.payload().size() < MIN_EVICTED ? new Delivery.Held(message) : RetainedReference.to(message));
+    }
+
+    /** What a session keeps of a {@linkplain #keepRetained retained message} until it is acknowledged. */
+    public Delivery.Held inFlight(CachedMessage cached, Message whole) {
+        return cached.payloadSize() > MemoryBudget.MIN_ALLOWANCE && mayStoreReferences.getAsBoolean()
+                ? (Delivery.Held) cached.source
+                : new Delivery.Held(whole);
+    }
+
+    private CachedPayload cache(Payload payload) {
+        if (payload.size() < MemoryBudget.MIN_ALLOWANCE) {
+            return new CachedPayload(payload, budget, unused -> {});
+        }
+        long key = RetainedReference.fingerprint(payload);
+        CachedPayload known = shared.get(key);
+        if (known != null && known.share(payload)) {
+            return known;
+        }
+        CachedPayload added = new CachedPayload(payload, budget, unused -> shared.remove(key, unused));
+        shared.put(key, added);
+        return added;
+    }
+
+    /** Reads a message from its store. Empty if the broker has deleted it, or its topic retains another one. */
+    public CompletionStage<Optional<StoredMessage>> read(Delivery.Source source) {
+        if (source instanceof Delivery.Queued queued) {
+            return ReplayFilter.isSourceOf(queued) ? replays.read(queued) : queues.read(queued);
+        }
+        Delivery.Held held = (Delivery.Held) source;
+        return (RetainedReference.is(held)
+                        ? readRetained(held)
+                        : CompletableFuture.completedStage(Optional.of(held.message())))
+                .thenApply(found -> found.map(message -> new StoredMessage(message, 0, 0, 0)));
+    }
+
+    private CompletionStage<Optional<Message>> readRetained(Delivery.Held reference) {
+        return retained.find(new TopicFilter(reference.message().topic().value()), null, 1)
+                .thenApply(page -> page.messages().stream()
+                        .filter(each -> RetainedReference.refersTo(reference, each))
+                        .findFirst());
+    }
+
+    CompletionStage<Optional<Message>> reread(Delivery.Source source, int bytes, EventExecutor loop) {
+        rereads.increment();
+        return waiting.awaitReread(bytes, loop)
+                .thenCompose(allowed -> read(source))
+                .thenApply(found -> found.map(StoredMessage::message));
+    }
+}
