@@ -27,6 +27,7 @@
 
     <!-- Bans and rates by address and client. -->
     <subpackage name="guard">
+      <allow pkg="com.sun.management"/>
       <allow pkg="com.github.benmanes.caffeine.cache"/>
     </subpackage>
 
