@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.apache.rocketmq.mqtt.meta.state.WildcardSearch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,11 +150,20 @@ final class LiveState {
 
     /** @throws GatewayException of category RETRY if the state is closed */
     Answer ask(Query query) {
+        return readable().query(query);
+    }
+
+    /** @throws GatewayException of category RETRY if the state is closed */
+    WildcardSearch search(Query.FindRetained query) {
+        return readable().search(query);
+    }
+
+    private MetaState readable() {
         MetaState open = state;
         if (open == null) {
             throw new GatewayException(Category.RETRY, "the state of this member is not open");
         }
-        return open.query(query);
+        return open;
     }
 
     void close() {

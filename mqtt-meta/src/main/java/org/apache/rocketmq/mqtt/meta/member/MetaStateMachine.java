@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -29,7 +27,6 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -56,10 +53,8 @@ final class MetaStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaStateMachine.class);
 
-    private static final int WAITING_QUERIES = 10_000;
-
     private final SnapshotStorage snapshots;
-    private final ExecutorService readers = DaemonThreads.pool("mqtt-meta-reader", 2, WAITING_QUERIES);
+    private final QueryThreads readers = new QueryThreads();
     final StateChecksums checksums = new StateChecksums();
     private final LiveState live;
     private final RoutePolls routePolls;
@@ -338,15 +333,13 @@ final class MetaStateMachine extends BaseStateMachine {
 
     /** Like {@link #answer}, on another thread, because a query may read much data. */
     CompletableFuture<Answer> answerAsync(Query query) {
-        // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
-        boolean isTrivial =
-                query instanceof Query.FindRetained find && !find.filter().hasWildcard() && live.hasNoRetained();
-        try {
-            return CompletableFuture.supplyAsync(() -> answer(query), isTrivial ? Runnable::run : readers);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    new GatewayException(Category.RETRY, WAITING_QUERIES + " queries are waiting, or closed", e));
+        if (query instanceof Query.FindRetained find && find.filter().hasWildcard()) {
+            return readers.search(() -> live.search(find));
         }
+        // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
+        return query instanceof Query.FindRetained && live.hasNoRetained()
+                ? CompletableFuture.supplyAsync(() -> answer(query), Runnable::run)
+                : readers.answer(() -> answer(query));
     }
 
     /** Answers from the entries that this member has applied. */
@@ -383,7 +376,7 @@ final class MetaStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
-        readers.shutdownNow();
+        readers.close();
         checksums.close();
         getLifeCycle().checkStateAndClose(live::close);
     }

@@ -42,7 +42,7 @@ final class EntryApplier {
         transits = new TransitRows(transaction, routes, claims, states, sessions);
         senders = new SenderRows(transaction);
         nodes = new NodeRows(transaction, sessions, new NodeRemains(transaction, sessions, wills), senders);
-        retained = new RetainedRows(transaction, sessions, wills);
+        retained = new RetainedRows(transaction, sessions, wills, new RetainedIndex(transaction));
     }
 
     Reply apply(Entry entry) {
@@ -90,7 +90,9 @@ final class EntryApplier {
         } else if (command instanceof Command.RemoveRoutes remove) {
             return route(remove.node(), sender, remove.filters(), false);
         } else if (command instanceof Command.JoinNode join) {
-            return nodes.join(join, sender);
+            Result joined = nodes.join(join, sender);
+            retained.index().build(); // the only step that a new cluster needs
+            return joined;
         } else if (command instanceof Command.RenewNode renew) {
             return nodes.renew(renew.node(), renew.incarnation());
         } else if (command instanceof Command.LeaveNode leave) {
@@ -102,6 +104,7 @@ final class EntryApplier {
         } else if (command instanceof Command.ExpireNodes expire) {
             retained.deleteOldRemovals(REMOVALS);
             retained.deleteExpired(REMOVALS);
+            retained.index().build();
             TimetableRows.forgetOld(transaction, REMOVALS);
             return nodes.expire(expire.deadlineMillis());
         } else if (command instanceof Command.ExpireSessions expire) {

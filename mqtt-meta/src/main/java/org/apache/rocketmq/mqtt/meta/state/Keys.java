@@ -20,6 +20,11 @@ final class Keys {
     static final byte[] OF_TIMETABLE = {5};
     static final byte[] OF_PARKED = {6};
 
+    /** The lists of the {@link RetainedIndex} in {@link Table#REMOVED}, and the single key of its progress. */
+    static final byte[] BY_LEVEL = {16};
+
+    static final byte[] INDEX_PROGRESS = {17};
+
     /** The keys in {@link Table#IDLE} begin with their time. */
     static final byte[] BY_END = {};
 

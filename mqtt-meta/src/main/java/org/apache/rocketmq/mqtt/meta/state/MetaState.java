@@ -3,11 +3,13 @@ package org.apache.rocketmq.mqtt.meta.state;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -112,7 +114,17 @@ public final class MetaState implements AutoCloseable {
 
     /** Answers from at least all entries that were applied before the call. */
     public Answer query(Query query) {
+        if (query instanceof Query.FindRetained find && find.filter().hasWildcard()) {
+            try (WildcardSearch search = search(find)) {
+                return Objects.requireNonNull(search.step(Integer.MAX_VALUE));
+            }
+        }
         return whileOpen(() -> new QueryHandler(store, changes, head).answer(query));
+    }
+
+    /** Like {@link #query}, in steps. The caller closes the search. */
+    public WildcardSearch search(Query.FindRetained query) {
+        return whileOpen(() -> new WildcardSearch(store, query, head, this::ifOpen));
     }
 
     /**
@@ -123,11 +135,12 @@ public final class MetaState implements AutoCloseable {
         return whileOpen(() -> Math.min(firstTime(Keys.BY_CLAIM_TIME), firstTime(Keys.BY_EXPIRY)));
     }
 
-    /** Whether {@link #nextDueMillis} has come, or dead nodes or deleted sessions have rows left. */
+    /** Whether {@link #nextDueMillis} has come, rows are left to delete, or the index lacks retained topics. */
     public boolean isAnythingDue(long nowMillis) {
         return whileOpen(() -> !head.ending.isEmpty()
                 || isDue(Keys.BY_CLAIM_TIME, nowMillis)
                 || isDue(Keys.BY_EXPIRY, nowMillis)
+                || (head.uses(Feature.FLEETS) && !RetainedIndex.isComplete(store))
                 || SessionPartRows.hasDiscarded(store));
     }
 

@@ -26,7 +26,7 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
 
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
-            return new Answer.RetainedPage(find.filter().hasWildcard() ? scan(find) : get(find));
+            return get(find);
         } else if (query instanceof Query.LoadBookmarks load) {
             return bookmarks(load.prefix());
         } else if (query instanceof Query.RouteChanges changes) {
@@ -52,56 +52,20 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
         throw new IllegalArgumentException("query without a meaning: " + query);
     }
 
-    private Page get(Query.FindRetained find) {
+    /** Filters with wildcards need a {@link WildcardSearch}. */
+    private Answer get(Query.FindRetained find) {
         byte[] topic = Keys.of(find.filter().value());
         RetainedRow row = find.after() == null ? store.get(Table.RETAINED, topic) : null;
-        return page(row == null ? List.of() : List.of(row.message(topic)), null, find);
+        return page(row == null ? List.of() : List.of(row.message(topic)), null, find, head);
     }
 
     /** The rows can be newer than the header. */
-    private Page page(List<Message> found, @Nullable TopicName next, Query.FindRetained find) {
+    static Answer page(List<Message> found, @Nullable TopicName next, Query.FindRetained find, StateHeader head) {
         long newest = found.stream().mapToLong(Message::revision).reduce(head.epoch, Math::max);
         List<Message> readable = find.hasProperties()
                 ? found
                 : found.stream().map(PlainParts::of).toList();
-        return new Page(readable, next, find.numbered() ? newest : 0);
-    }
-
-    private Page scan(Query.FindRetained find) {
-        RetainedScan filterScan = new RetainedScan(find.filter());
-        List<Message> found = new ArrayList<>();
-        long bytes = 0;
-        byte[] prefix = Keys.of(find.filter().value().split("/?[+#]", 2)[0]);
-        try (RangeScan scan = store.scan(Table.RETAINED, Keys.end(prefix))) {
-            RocksIterator topics = scan.rows;
-            if (find.after() == null) {
-                topics.seek(prefix);
-            } else {
-                topics.seek(Keys.after(Keys.of(find.after().value())));
-            }
-            while (topics.isValid()) {
-                byte[] topic = topics.key();
-                byte[] next = filterScan.next(topic);
-                if (next == RetainedScan.END) {
-                    break;
-                } else if (next == RetainedScan.MATCH) {
-                    if (!found.isEmpty() && bytes >= find.maxBytes()) {
-                        return page(found, found.get(found.size() - 1).topic(), find);
-                    }
-                    Message message =
-                            Table.RETAINED.rows().decode(topics.value()).message(topic);
-                    found.add(message);
-                    bytes += message.weight();
-                    topics.next();
-                } else if (next == RetainedScan.STEP) {
-                    topics.next();
-                } else {
-                    topics.seek(next);
-                }
-            }
-            TableStore.check(topics);
-        }
-        return page(found, null, find);
+        return new Answer.RetainedPage(new Page(readable, next, find.numbered() ? newest : 0));
     }
 
     private Answer bookmarks(String begin) {

@@ -13,7 +13,7 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
  * Changes the retained messages in a transaction. Remembers removals for an hour, because a message of a backend
  * service may be read again and must not undo a later removal.
  */
-record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillRows wills) {
+record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillRows wills, RetainedIndex index) {
 
     static final long MEMORY_MILLIS = 3_600_000;
 
@@ -111,6 +111,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
             }
             remember(topic, expired.atMillis());
             delete(topic, expired);
+            index.remove(topic);
         }
     }
 
@@ -129,6 +130,11 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         RetainedRow before = transaction.get(Table.RETAINED, topic);
         if (before != null) {
             delete(topic, before);
+        }
+        if (before == null && !row.payload().isEmpty()) {
+            index.add(topic);
+        } else if (before != null && row.payload().isEmpty()) {
+            index.remove(topic);
         }
         if (!row.payload().isEmpty()) { // [MQTT-3.3.1-10]
             transaction.put(Table.RETAINED, topic, row);

@@ -88,6 +88,11 @@ final class StateTransaction implements AutoCloseable {
         }
     }
 
+    /** The transaction must not be changed until the scan is closed. */
+    RangeScan scan(Table<?> table) {
+        return store.scan(table, null, changes);
+    }
+
     /** The first key of a range; null if it is empty. */
     byte @Nullable [] firstKey(Table<?> table, byte[] from, byte[] end) {
         try (RangeScan scan = store.scan(table, end, changes)) {

@@ -163,6 +163,15 @@ final class TableStore implements AutoCloseable {
         }
     }
 
+    <R> @Nullable R getAt(Table<R> table, byte[] key, Snapshot snapshot) {
+        try (ReadOptions options = new ReadOptions()) {
+            byte[] row = db.get(family(table), options.setSnapshot(snapshot), key);
+            return row == null ? null : table.rows().decode(row);
+        } catch (RocksDBException e) {
+            throw failure("get", e);
+        }
+    }
+
     /** Returns the first rows from a key on, as long as they have the prefix. */
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] from, byte[] prefix, int most) {
         try (RangeScan scan = scan(table, Keys.end(prefix))) {
@@ -192,6 +201,10 @@ final class TableStore implements AutoCloseable {
     RangeScan scan(Table<?> table, byte @Nullable [] end, WriteBatchWithIndex changes) {
         return new RangeScan(
                 end, options -> changes.newIteratorWithBase(family(table), db.newIterator(family(table), options)));
+    }
+
+    RangeScan scan(Table<?> table, byte @Nullable [] end, Snapshot snapshot) {
+        return new RangeScan(end, options -> db.newIterator(family(table), options.setSnapshot(snapshot)));
     }
 
     /** Reads a table as it was at a snapshot, and leaves the cache to the queries. */
