@@ -40,6 +40,7 @@ import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -48,6 +49,8 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.ds.backend.BackendReader;
 import org.apache.rocketmq.mqtt.ds.backend.LightQueueDispatcher;
+import org.apache.rocketmq.mqtt.ds.backend.RouteRequestHandler;
+import org.apache.rocketmq.mqtt.ds.backend.TopicFollower;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -69,6 +72,7 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
+import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener.Source;
 import org.apache.rocketmq.mqtt.ds.read.MissedMessageSweep;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
@@ -110,6 +114,7 @@ public final class DataServer implements AutoCloseable {
     private volatile String startProblem = ""; // why the current step of the start is not done
     private @Nullable RepeatingTask refreshing;
     private @Nullable ReceiptDesk receipts;
+    private @Nullable TopicFollower routeRequests;
 
     /**
      * The metadata that the data server needs.
@@ -221,7 +226,7 @@ public final class DataServer implements AutoCloseable {
         store = new LmqMessageStore(
                 sending,
                 cluster,
-                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts),
+                new LmqMessageStore.Directories(parents, topics, queues, placement, bursts, gateways.nodes()),
                 scheduler,
                 pauses,
                 arrivals,
@@ -260,7 +265,7 @@ public final class DataServer implements AutoCloseable {
                 settings.defaultParentTopic());
     }
 
-    /** Gateways read this topic only through light queues, so no reader sees a message without one. */
+    /** Only gateways read this topic, and they skip the messages of a trial. */
     private @Nullable QueueAddress trialQueue(Broker broker) {
         TopicQueues queues = topics.known(settings.notifyRetryTopic());
         return queues == null ? null : queues.usedAt(broker, 0);
@@ -309,6 +314,7 @@ public final class DataServer implements AutoCloseable {
             backend.start(gateways.duties(), refreshMillis)
                     .toCompletableFuture()
                     .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            answerRouteRequests();
             gateways.duties().ready();
         } catch (TimeoutException e) {
             throw new GatewayException(
@@ -322,6 +328,21 @@ public final class DataServer implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new GatewayException(Category.FATAL, "interrupted while connecting to " + settings.nameServers(), e);
         }
+    }
+
+    private void answerRouteRequests() {
+        RouteCopy copy = RouteCopy.of(routes);
+        if (copy != null) {
+            RouteRequestHandler handler =
+                    new RouteRequestHandler(queues, copy, gateways.nodes(), dispatcher, this::announce);
+            routeRequests = new TopicFollower(
+                    settings.notifyRetryTopic(), cluster, topics, bookmarks, handler.inOrder(), scheduler, meters);
+            gateways.duties().join(routeRequests.duty(), routeRequests);
+        }
+    }
+
+    private void announce(QueueName queue) {
+        cluster.brokers().forEach(broker -> arrivals.onArrival(queue, broker, ArrivalListener.UNKNOWN, Source.FEED));
     }
 
     private CompletionStage<Void> findOrCreate(String topic) {
@@ -499,6 +520,9 @@ public final class DataServer implements AutoCloseable {
         buckets.close();
         sweep.close();
         noticeQueues.close();
+        if (routeRequests != null) {
+            CompletionStage<Void> unused = routeRequests.end();
+        }
         backend.close();
         cluster.close();
     }

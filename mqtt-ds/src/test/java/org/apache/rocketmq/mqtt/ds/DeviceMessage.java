@@ -12,6 +12,10 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 final class DeviceMessage {
     private DeviceMessage() {}
 
+    static Message of(String topic, String text, Qos qos) {
+        return new Message(new TopicName(topic), Payload.ofUtf8(text), qos, false, new ClientId("device"));
+    }
+
     static Message of(TopicName topic, String text, PublishProperties properties) {
         return new Message(topic, Payload.ofUtf8(text), Qos.AT_LEAST_ONCE, false, new ClientId("device"))
                 .with(properties);

@@ -34,20 +34,22 @@ final class TestGateways implements AutoCloseable {
     final class Gateway implements AutoCloseable {
         final String name;
         final InMemoryRoutes routes = new InMemoryRoutes();
+        final LaggingRoutes lag = new LaggingRoutes(routes);
         final CountingMeters meters = new CountingMeters();
         final InMemoryCluster.Member member;
         final DataServer server;
         private final Set<TopicFilter> subscribed = new HashSet<>();
         final ThreadScheduler scheduler;
 
-        Gateway(String name) {
+        Gateway(String name, boolean canLag) {
             this.name = name;
             this.scheduler = new ThreadScheduler("scheduler-" + name);
             this.member = cluster.join(name);
             this.server = new DataServer(
                     changes.apply(new TestSettings(SharedRocketMq.get().namesrvAddr()))
                             .build(),
-                    new DataServer.Metadata(routes, metadata, metadata, new Gateways(member, member, member)),
+                    new DataServer.Metadata(
+                            canLag ? lag : routes, metadata, metadata, new Gateways(member, member, member)),
                     scheduler,
                     new PauseDetector(),
                     Tracer.NONE,
@@ -106,10 +108,18 @@ final class TestGateways implements AutoCloseable {
     }
 
     Gateway start(String name) {
-        Gateway gateway = new Gateway(name);
+        return start(new Gateway(name, false));
+    }
+
+    /** Starts a node that follows its {@link Gateway#lag}. */
+    Gateway startWithLag(String name) {
+        return start(new Gateway(name, true));
+    }
+
+    private Gateway start(Gateway gateway) {
         gateways.values()
                 .forEach(other -> other.subscribed.forEach(filter -> gateway.routes.addElsewhere(filter, other.name)));
-        gateways.put(name, gateway);
+        gateways.put(gateway.name, gateway);
         gateway.server.start(Duration.ofSeconds(20));
         return gateway;
     }

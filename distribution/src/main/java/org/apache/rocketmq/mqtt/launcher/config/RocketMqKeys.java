@@ -43,7 +43,8 @@ final class RocketMqKeys {
             .describe("Internal topic for messages that are read only from light queues.");
     static final Key<String> NOTIFY_RETRY_TOPIC = TOPICS.key(
                     "eventNotifyRetryTopic", "MQTT_NOTIFY_RETRY", Syntax.topic())
-            .describe("Internal topic for notifications to gateways that cannot be reached directly.");
+            .describe(
+                    "Internal topic for notifications to gateways that cannot be reached directly, and for route requests.");
     static final Key<String> CLIENT_RETRY_TOPIC = TOPICS.key("clientRetryTopic", "MQTT_CLIENT_RETRY", Syntax.topic())
             .describe("Internal topic for messages that clients did not acknowledge.");
 

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
-import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -58,8 +54,8 @@ public final class PublishStore {
     private final Counter willSuperseded;
     private final Counter falseFigures;
     private final boolean hasStatistics;
-    /** The last message of each client that waits for a retained message. */
-    private final Map<OrderKey, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
+    /** The messages that wait for a retained message. */
+    private final PublisherSteps waiting = new PublisherSteps();
 
     /** The attempt to store one message exactly once. The store asks it for permission before each send. */
     public interface Attempt extends BooleanSupplier {
@@ -80,13 +76,6 @@ public final class PublishStore {
 
         /** The message is stored, or the store has given up. */
         void finished();
-    }
-
-    private record OrderKey(
-            @Nullable ClientId publisher, @Nullable TopicName topic) {
-        static OrderKey of(Message message) {
-            return new OrderKey(message.publisher(), message.publisher() == null ? message.topic() : null);
-        }
     }
 
     /** @param hasStatistics whether gateways publish figures of the cluster */
@@ -128,7 +117,7 @@ public final class PublishStore {
 
     /** The number of publishers with messages that wait for a retained message. */
     public int waitingPublishers() {
-        return waiting.size();
+        return waiting.waitingPublishers();
     }
 
     /**
@@ -157,7 +146,7 @@ public final class PublishStore {
                     ? ifStorable(message, () -> delays.add(message, keyOf(once), once != null && once.mayBeStored()))
                     : connectionEnded(message);
         } else if (!isRetained(message)) {
-            boolean isNext = waiting.isEmpty() || !waiting.containsKey(OrderKey.of(message));
+            boolean isNext = !waiting.isWaiting(message);
             stored = isNext && receiptReference(message) == null // the usual case
                     ? append(message, origin, once, history)
                     : appendInOrder(message, CompletableFuture.completedStage(message), origin, once, history);
@@ -283,16 +272,7 @@ public final class PublishStore {
         String reference = receiptReference(message);
         CompletionStage<Message> ready =
                 reference == null ? kept : kept.thenCompose(each -> receipts.expect(each, reference, keyOf(once)));
-        OrderKey key = OrderKey.of(message);
-        CompletableFuture<CompletionStage<?>> before = new CompletableFuture<>();
-        CompletableFuture<CompletionStage<Void>> appended = before.thenCompose(stage -> stage)
-                .handle((done, faultOfAnother) -> ready)
-                .thenCompose(own -> own)
-                .thenApply(each -> append(each, origin, once, history));
-        CompletionStage<?> earlier = waiting.put(key, appended); // one step, because requests come from several threads
-        before.complete(earlier == null ? CompletableFuture.completedStage(null) : earlier);
-        CompletionStage<?> unused = appended.whenComplete((done, fault) -> waiting.remove(key, appended));
-        return appended.thenCompose(stored -> stored);
+        return waiting.start(message, ready, each -> append(each, origin, once, history));
     }
 
     private CompletionStage<Void> append(

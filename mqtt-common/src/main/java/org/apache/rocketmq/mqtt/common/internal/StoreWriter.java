@@ -30,6 +30,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     private final Store store;
     private final StoreQueues queues;
     private final RouteTable routes;
+    private final RouteCheck routeCheck;
     private final boolean hasPrivateP2p;
     private final Meters.Timer latency;
     private final Meters.Counter setAside;
@@ -42,6 +43,7 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         this.store = store;
         this.queues = new StoreQueues(store);
         this.routes = routes;
+        this.routeCheck = new RouteCheck(routes);
         this.hasPrivateP2p = hasPrivateP2p;
         this.tracer = tracer;
         this.latency = meters.timer("mqtt_store_latency");
@@ -74,6 +76,12 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     }
 
     private CompletionStage<Void> publish(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
+        return routeCheck.passes(message)
+                ? route(message, id, mayBeStored, permit)
+                : routeCheck.hold(message, hasAllRoutes -> route(message, id, mayBeStored, permit));
+    }
+
+    private CompletionStage<Void> route(Message message, String id, boolean mayBeStored, BooleanSupplier permit) {
         Set<QueueName> targets = queuesFor(message.topic());
         if (targets.isEmpty() && message.topic().isReply()) {
             lateAnswers.increment();

@@ -103,7 +103,8 @@ final class ConsumeQueueReader {
         context.pullTerms().pulls().increment();
         // Pulls that end with a block need fewer references.
         int max = hasBacklog ? (int) (Dispatch.blockOf(at) + Dispatch.BLOCK_SIZE - at) : MAX_MESSAGES_PER_PULL;
-        return source.pull(handler.filter(), at, max).thenCompose(this::handle);
+        return source.pull(handler.filter(), at, max)
+                .thenCompose(pulled -> handler.prepare(pulled.messages()).thenCompose(ready -> handle(pulled)));
     }
 
     private CompletionStage<Void> findOffset() {

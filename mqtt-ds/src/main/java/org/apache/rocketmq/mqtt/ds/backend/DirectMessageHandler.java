@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.backend;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,11 +10,13 @@ import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.ReceiptRequest;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.format.DispatchKeys;
 import org.apache.rocketmq.mqtt.ds.format.GatewayMark;
+import org.apache.rocketmq.mqtt.ds.format.InnerBatches;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,27 @@ record DirectMessageHandler(
                 + " IS NOT NULL OR " + MessageProperties.DISPATCH_LIST + " IS NOT NULL OR "
                 + MessageProperties.RETAIN + " = 'true' OR " + MessageProperties.BATCH_SIZE + " IS NOT NULL OR "
                 + MessageProperties.SECOND_TOPIC + " IS NOT NULL OR " + ReceiptRequest.PROPERTY + " IS NOT NULL)");
+    }
+
+    @Override
+    public CompletionStage<Void> prepare(List<MessageExt> pulled) {
+        return RouteCopy.of(queues.routes()) != null && pulled.stream().anyMatch(this::mayAddressUnknownClient)
+                ? queues.learnClients()
+                : CompletableFuture.completedStage(null);
+    }
+
+    private boolean mayAddressUnknownClient(MessageExt stored) {
+        if (MessageCodec.isFromGateway(stored)) {
+            return false;
+        }
+        TopicName topic = MessageCodec.topicOf(stored);
+        return InnerBatches.isBatch(stored)
+                || GatewayMark.isCopied(stored) // its topic is not known yet
+                || (topic != null && queues.lacksAddressee(topic))
+                || MessageCodec.queueNames(stored).stream()
+                        .filter(MessageCodec::isDirectQueue)
+                        .map(MessageCodec::queueName)
+                        .anyMatch(queue -> queue != null && !queues.isWanted(queue));
     }
 
     @Override

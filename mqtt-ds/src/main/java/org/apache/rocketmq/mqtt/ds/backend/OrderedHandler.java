@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 public final class OrderedHandler implements BackendMessageHandler {
 
     private final String name;
-    private final Target target;
+    private final Step step;
     /** The last message of each queue; completes when it is handled. */
     private final Map<QueueAddress, CompletionStage<Void>> last = new ConcurrentHashMap<>();
 
@@ -31,9 +31,19 @@ public final class OrderedHandler implements BackendMessageHandler {
         CompletionStage<Void> handle(MessageExt message, BooleanSupplier isWanted);
     }
 
+    /** A {@link Target} that is also told whether the message may have been handled before. */
+    @FunctionalInterface
+    interface Step {
+        CompletionStage<Void> handle(MessageExt message, boolean again, ShardAssignment assignment);
+    }
+
     public OrderedHandler(String name, Target target) {
+        this(name, (message, again, assignment) -> target.handle(message, assignment::isActive));
+    }
+
+    OrderedHandler(String name, Step step) {
         this.name = name;
-        this.target = target;
+        this.step = step;
     }
 
     @Override
@@ -48,17 +58,17 @@ public final class OrderedHandler implements BackendMessageHandler {
 
     @Override
     public QueueHandler begin(Broker broker, ShardAssignment assignment) {
-        return (stored, again) -> handle(stored, broker, assignment);
+        return (stored, again) -> handle(stored, again, broker, assignment);
     }
 
-    private CompletionStage<Void> handle(MessageExt stored, Broker broker, ShardAssignment assignment) {
+    private CompletionStage<Void> handle(MessageExt stored, boolean again, Broker broker, ShardAssignment assignment) {
         QueueAddress queue = new QueueAddress(broker, stored.getTopic(), stored.getQueueId());
         CompletableFuture<Void> handled = new CompletableFuture<>();
         CompletionStage<Void> previous = last.put(queue, handled);
         (previous == null ? CompletableFuture.<Void>completedStage(null) : previous)
                 .handle((done, fault) -> null) // it fails only if the assignment is over
                 .thenCompose(done -> assignment.isActive()
-                        ? target.handle(stored, assignment::isActive)
+                        ? step.handle(stored, again, assignment)
                         : CompletableFuture.failedStage(
                                 new GatewayException(Category.RETRY, "another node handles the message")))
                 .whenComplete((done, fault) -> {

@@ -3,12 +3,17 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +58,24 @@ public record QueueDirectory(RouteTable routes, boolean hasPrivateP2p) {
         return filter != null
                 && (TopicName.fault(filter.value()) != null
                         || matching(new TopicName(filter.value())).contains(queue));
+    }
+
+    /** Whether a topic addresses a client that this node does not know. It may just have connected to another node. */
+    public boolean lacksAddressee(TopicName topic) {
+        ClientId client = topic.addressee();
+        return client != null && !routes.hasPeer(client);
+    }
+
+    /** Completes when this node knows all clients that have connected until now. Fails with RETRY. */
+    public CompletionStage<Void> learnClients() {
+        RouteCopy copy = RouteCopy.of(routes);
+        return copy == null
+                ? CompletableFuture.completedStage(null)
+                : copy.catchUp().thenAccept(hasAll -> {
+                    if (!hasAll) {
+                        throw new GatewayException(Category.RETRY, "the metadata does not tell which clients exist");
+                    }
+                });
     }
 
     /** The direct queue of the client in {@code {first}/p2p/{clientId}}; null if there is none or it is not known. */

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -24,8 +25,11 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
+import org.apache.rocketmq.mqtt.common.port.SingleNode;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
@@ -66,6 +70,8 @@ public final class LmqMessageStore implements MessageStore {
     private final WillBursts wills;
     private final ReferenceStore references;
     private final ReplySender replies;
+    private final RouteCheck routeCheck;
+    private final RouteRequestWriter routeRequests;
     private final Tracer tracer;
 
     public LmqMessageStore(
@@ -108,6 +114,9 @@ public final class LmqMessageStore implements MessageStore {
         this.wills = new WillBursts(senders, bursts);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
+        this.routeCheck = new RouteCheck(queues.routes());
+        this.routeRequests =
+                new RouteRequestWriter(senders, directories.nodes(), RouteCopy.of(queues.routes()), meters);
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
         this.dispatched = meters.counter("mqtt_store_dispatched");
@@ -120,7 +129,19 @@ public final class LmqMessageStore implements MessageStore {
             TopicDirectory topics,
             QueueDirectory queues,
             QueuePlacement placement,
-            RecentBursts bursts) {}
+            RecentBursts bursts,
+            Nodes nodes) {
+
+        /** For a gateway without peers. */
+        public Directories(
+                ParentTopics parents,
+                TopicDirectory topics,
+                QueueDirectory queues,
+                QueuePlacement placement,
+                RecentBursts bursts) {
+            this(parents, topics, queues, placement, bursts, new SingleNode("alone"));
+        }
+    }
 
     /** The number of messages that were published at this gateway. */
     public long appended() {
@@ -157,12 +178,9 @@ public final class LmqMessageStore implements MessageStore {
         }
         appended.increment();
         long start = System.nanoTime();
-        CompletionStage<Void> stored = store(
-                parents.of(message.topic().firstLevel()),
-                message,
-                queues.queuesFor(message.topic()),
-                deduplication,
-                history);
+        CompletionStage<Void> stored = routeCheck.passes(message)
+                ? store(route(message, deduplication, history))
+                : storeAfterRoutes(message, deduplication, history);
         return stored.whenComplete((done, fault) -> {
             if (fault == null) {
                 storeLatency.recordNanos(System.nanoTime() - start);
@@ -185,6 +203,40 @@ public final class LmqMessageStore implements MessageStore {
         }
     }
 
+    private Publication route(Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
+        return prepare(
+                parents.of(message.topic().firstLevel()),
+                message,
+                queues.queuesFor(message.topic()),
+                deduplication,
+                history);
+    }
+
+    /** Reserves memory for the wait, and for the request to other gateways if the routes do not come. */
+    private CompletionStage<Void> storeAfterRoutes(
+            Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
+        int weight = message.weight();
+        GatewayException full = reserve(weight);
+        if (full != null) {
+            return CompletableFuture.failedStage(full);
+        }
+        PauseDetector pauses = senders.context().pauses();
+        long heldAt = pauses.now();
+        return routeCheck
+                .hold(message, hasAllRoutes -> {
+                    // During a pause, another gateway may have stored the message.
+                    Once once = deduplication != null && pauses.pausedSince(heldAt)
+                            ? new Once(deduplication.key(), true, deduplication.permit())
+                            : deduplication;
+                    long run = routeRequests.run();
+                    Publication publication = route(message, once, history);
+                    return hasAllRoutes || !routeRequests.hasReaders()
+                            ? store(publication)
+                            : routeRequests.store(publication, run, this::store);
+                })
+                .whenComplete((done, fault) -> pendingBytes.addAndGet(-weight));
+    }
+
     @Override
     public boolean isAnnouncing(ClientId publisher) {
         return sequences.containsKey(publisher);
@@ -197,7 +249,7 @@ public final class LmqMessageStore implements MessageStore {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);
         }
-        return store(settings.dispatchTopic(), message, List.of(waiting), deduplication, null);
+        return store(prepare(settings.dispatchTopic(), message, List.of(waiting), deduplication, null));
     }
 
     /** Passes an answer to a waiting producer. Uses memory like other messages, since brokers may be slow. */
@@ -213,7 +265,7 @@ public final class LmqMessageStore implements MessageStore {
     public CompletionStage<Void> dispatch(
             Message message, Collection<QueueName> missing, String key, boolean mayBeStored, BooleanSupplier permit) {
         dispatched.increment();
-        return store(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null);
+        return store(prepare(settings.dispatchTopic(), message, missing, new Once(key, mayBeStored, permit), null));
     }
 
     /** For backend messages that need no {@linkplain #dispatch copy}. */
@@ -254,7 +306,7 @@ public final class LmqMessageStore implements MessageStore {
      * @param deduplication null if the message may be stored twice rather than lost
      * @param history null if subscribers must read the message from the broker
      */
-    private CompletionStage<Void> store(
+    private Publication prepare(
             String parent,
             Message message,
             Collection<QueueName> targets,
@@ -278,15 +330,21 @@ public final class LmqMessageStore implements MessageStore {
         if (parent.equals(settings.dispatchTopic())) { // the service has its acknowledgement already
             sends.forEach(send -> send.outgoing().allowWithoutSlave());
         }
-        Publication publication = new Publication(message, sends, deduplication, history, new CompletableFuture<>());
-        String id = tracer.isActive() ? MessageCodec.idOf(parent, encoded.properties()) : null;
+        return new Publication(message, sends, deduplication, history, new CompletableFuture<>());
+    }
+
+    private CompletionStage<Void> store(Publication publication) {
+        Publication.Send original = publication.original();
+        String id = tracer.isActive()
+                ? MessageCodec.idOf(original.sender().parent(), original.outgoing().properties)
+                : null;
         CompletionStage<Void> stored = withMemory(publication, () -> {
-            senders.arrivals().onSend(targets, publication.done());
+            senders.arrivals().onSend(publication.queues(), publication.done());
             if (!wills.offer(publication)) {
                 storeInOrder(publication);
             }
         });
-        return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(message, id)));
+        return id == null ? stored : stored.thenRun(() -> tracer.add(TraceStep.ofStored(publication.message(), id)));
     }
 
     private static OrderedSender.Key keyOf(String parent, Message message) {

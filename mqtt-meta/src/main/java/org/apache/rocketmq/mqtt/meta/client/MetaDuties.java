@@ -183,7 +183,7 @@ final class MetaDuties implements Duties, AutoCloseable {
             long run = incarnation;
             try {
                 // in this order, because the lease becomes valid only after the incarnation has changed
-                duty.begin(() -> lease.isSure() && lease.incarnation() == run);
+                duty.begin(() -> lease.isSureWithRoutes() && lease.incarnation() == run);
             } catch (RuntimeException e) { // other duties must continue
                 LOG.error("duty failed to begin duty={}", name, e);
             }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -63,6 +64,18 @@ final class MetaOperations {
     /** Completes when this node's replica of the routes contains the changes of a command. */
     CompletionStage<Void> known(Outcome outcome) {
         return routePoller.reached(outcome.revision());
+    }
+
+    /** Completes when this node's replica contains all routes that exist now. */
+    CompletionStage<Void> knownUpToNow(String node) {
+        return askAboutRun(node, RouteCopy.NO_RUN).thenCompose(delta -> routePoller.reached(delta.latest()));
+    }
+
+    /** The smallest answer that tells the latest revision of the routes, and whether a run has its lease. */
+    CompletionStage<Answer.RouteDelta> askAboutRun(String node, long run) {
+        return ask(new Query.RouteChanges(
+                        node, run, routePoller.revision(), 1, null, Query.RouteChanges.NO_CLUSTER_STATE))
+                .thenApply(Answer.RouteDelta.class::cast);
     }
 
     /** Completes when the replicas of all live nodes contain the changes of a command. */

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Safe for any thread. Owns the subscriber counts.
  */
-final class MetaRouteTable implements RouteTable {
+final class MetaRouteTable implements RouteTable, RouteCopy {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaRouteTable.class);
     private static final long RETRY_MILLIS = 1_000;
@@ -37,6 +38,8 @@ final class MetaRouteTable implements RouteTable {
     private final MetaOperations meta;
     private final RouteReplica replica;
     private final RouteSender sender;
+    private final NodeLease lease;
+    private final RouteCatchUp catchUp;
     private final long graceMillis;
     private final GraceTimer grace;
     private final Scheduler scheduler;
@@ -49,6 +52,12 @@ final class MetaRouteTable implements RouteTable {
 
     private int removing;
 
+    /** Completes when the metadata has the filters again that it deleted with the lease. Guarded by {@code routes}. */
+    private CompletableFuture<Void> restored = CompletableFuture.completedFuture(null);
+
+    /** How often the lease was lost. Guarded by {@code routes}. */
+    private int losses;
+
     /** A filter with subscribers on this node, or in its grace time. Guarded by {@code routes}. */
     private static final class Route {
         final CompletableFuture<Void> added = new CompletableFuture<>();
@@ -56,9 +65,17 @@ final class MetaRouteTable implements RouteTable {
         int graceNumber;
     }
 
-    MetaRouteTable(MetaOperations meta, RouteReplica replica, String node, long graceMillis, Scheduler scheduler) {
+    MetaRouteTable(
+            MetaOperations meta,
+            RouteReplica replica,
+            NodeLease lease,
+            String node,
+            long graceMillis,
+            Scheduler scheduler) {
         this.meta = meta;
         this.replica = replica;
+        this.lease = lease;
+        this.catchUp = new RouteCatchUp(() -> meta.knownUpToNow(node), meta::isClosed, scheduler);
         this.sender = new RouteSender(meta, node);
         this.graceMillis = graceMillis;
         this.grace = new GraceTimer(graceMillis, scheduler, System::nanoTime);
@@ -73,7 +90,7 @@ final class MetaRouteTable implements RouteTable {
             Route known = routes.get(filter);
             if (known != null) {
                 known.count++;
-                return known.added;
+                return restored.isDone() ? known.added : restored.thenCompose(done -> known.added);
             }
             begun = new Route();
             begun.count = 1;
@@ -212,14 +229,24 @@ final class MetaRouteTable implements RouteTable {
         }
     }
 
-    /** Adds all filters again after this node lost its lease, because the metadata has deleted them. */
-    void addAllAgain() {
+    /** The metadata has deleted the filters of this node, so their next subscribers wait for {@link #addAllAgain}. */
+    void lost() {
         synchronized (routes) {
-            addAgain(List.copyOf(routes.keySet()));
+            losses++;
+            if (restored.isDone()) {
+                restored = new CompletableFuture<>();
+            }
         }
     }
 
-    private void addAgain(List<TopicFilter> filters) {
+    /** Adds all filters again after this node lost its lease, because the metadata has deleted them. */
+    void addAllAgain() {
+        synchronized (routes) {
+            addAgain(List.copyOf(routes.keySet()), losses);
+        }
+    }
+
+    private void addAgain(List<TopicFilter> filters, int loss) {
         synchronized (routes) {
             List<TopicFilter> wanted =
                     filters.stream().filter(routes::containsKey).toList();
@@ -228,16 +255,55 @@ final class MetaRouteTable implements RouteTable {
             CompletionStage<Void> unused = CompletableFuture.allOf(
                             added.values().toArray(CompletableFuture<?>[]::new))
                     .whenComplete((done, fault) -> {
-                        if (fault != null && !meta.isClosed()) {
+                        if (fault == null) {
+                            addedAgain(loss);
+                        } else if (!meta.isClosed()) {
                             List<TopicFilter> failed = wanted.stream()
                                     .filter(filter -> Objects.requireNonNull(added.get(filter))
                                             .isCompletedExceptionally())
                                     .toList();
                             LOG.warn("routes not added again, will be retried count={}", failed.size(), fault);
-                            scheduler.after(RETRY_MILLIS, () -> addAgain(failed));
+                            scheduler.after(RETRY_MILLIS, () -> addAgain(failed, loss));
                         }
                     });
         }
+    }
+
+    private void addedAgain(int loss) {
+        CompletableFuture<Void> awaited;
+        synchronized (routes) {
+            if (loss != losses) {
+                return;
+            }
+            awaited = restored;
+            restored = CompletableFuture.completedFuture(null);
+        }
+        awaited.complete(null);
+    }
+
+    @Override
+    public boolean canBeBehind() {
+        return !lease.isKept();
+    }
+
+    @Override
+    public boolean hasAllFilters() {
+        return lease.isSureWithRoutes();
+    }
+
+    @Override
+    public CompletionStage<Boolean> catchUp() {
+        return catchUp.request();
+    }
+
+    @Override
+    public long run() {
+        return lease.runWithRoutes();
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasEnded(String node, long run) {
+        return meta.askAboutRun(node, run).thenApply(delta -> !delta.isJoined());
     }
 
     @Override

@@ -76,10 +76,11 @@ public final class Metadata implements AutoCloseable {
         this.nodes = new MetaNodes(node, lease, duties);
         RouteReplica replica = new RouteReplica(node);
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler);
-        this.meta = new MetaOperations(client, routePoller, new RouteBarrier(transport, meters, scheduler));
+        this.meta =
+                new MetaOperations(client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler));
         this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
-        this.routes =
-                new MetaRouteTable(meta, replica, node, timing.routeGrace().toMillis(), scheduler);
+        this.routes = new MetaRouteTable(
+                meta, replica, lease, node, timing.routeGrace().toMillis(), scheduler);
         this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
         this.retained = new MetaRetainedStore(meta, node, lease);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis(), scheduler);
@@ -123,6 +124,7 @@ public final class Metadata implements AutoCloseable {
     }
 
     private void leaseLost() {
+        routes.lost();
         duties.lost();
         sessions.lost(); // at once, because another process may already have the node name and the clients
     }

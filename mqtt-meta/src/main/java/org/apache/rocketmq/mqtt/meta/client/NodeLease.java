@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -50,6 +51,12 @@ final class NodeLease implements AutoCloseable {
     /** What this node tells the others that it supports. */
     private volatile Set<String> features = FEATURES;
 
+    /** The last run that the metadata has confirmed. */
+    private volatile Run run = new Run(RouteCopy.NO_RUN, Long.MAX_VALUE);
+
+    /** Up to which revision this node has the routes; -1 while it loads a snapshot. */
+    private volatile long routeRevision = -1;
+
     private volatile boolean isKept;
     private volatile boolean isHeld;
     private volatile boolean joined;
@@ -57,6 +64,9 @@ final class NodeLease implements AutoCloseable {
     private volatile boolean closed;
 
     private boolean isSending; // guarded by this
+
+    /** @param revision later routes are granted only when this run has them, or has ended */
+    private record Run(long incarnation, long revision) {}
 
     /** Any thread calls {@code lost} when the run has ended, and {@code joinedAgain} when a new one has begun. */
     NodeLease(
@@ -108,6 +118,26 @@ final class NodeLease implements AutoCloseable {
         return isKept ? isHeld : isRenewed();
     }
 
+    void setRouteRevision(long revision) {
+        routeRevision = revision;
+    }
+
+    /** See {@link RouteCopy#run}. */
+    long runWithRoutes() {
+        Run last = run;
+        return routeRevision >= last.revision() ? last.incarnation() : RouteCopy.NO_RUN;
+    }
+
+    /** Whether the lease is sure, and this node has the routes that were granted while it had none. */
+    boolean isSureWithRoutes() {
+        return isSure() && runWithRoutes() != RouteCopy.NO_RUN;
+    }
+
+    /** Whether the member in this process keeps the lease. Then there is no other node. */
+    boolean isKept() {
+        return isKept;
+    }
+
     /** Whether a recent renewal has succeeded, which also shows that the metadata stores changes. */
     boolean isRenewed() {
         return isHeld && System.nanoTime() - renewedAt < leaseNanos / 4 * 3;
@@ -130,12 +160,15 @@ final class NodeLease implements AutoCloseable {
         return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, features))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.Done) {
-                        renewed(sentAt);
+                        renewed(sentAt, outcome);
                     }
                 });
     }
 
-    private void renewed(long sentAt) {
+    private void renewed(long sentAt, Outcome outcome) {
+        if (run.incarnation() != incarnation) {
+            run = new Run(incarnation, outcome.revision());
+        }
         renewedAt = sentAt;
         isHeld = !hasLeft;
         joined = true;
@@ -162,7 +195,11 @@ final class NodeLease implements AutoCloseable {
             return;
         }
         if (outcome != null && outcome.result() instanceof Result.Done) {
-            renewed(sentAt);
+            boolean isNewRun = run.incarnation() != incarnation; // the answer to its join was lost
+            renewed(sentAt, outcome);
+            if (isNewRun) {
+                joinedAgain.run();
+            }
         } else if (fault != null && !closed) {
             LOG.warn("lease not renewed node={}", node, fault);
         }
@@ -200,8 +237,8 @@ final class NodeLease implements AutoCloseable {
     }
 
     /** The {@link RoutePoller} has learned that the given run has no lease. */
-    void notJoined(long run) {
-        if (run == incarnation) {
+    void notJoined(long polled) {
+        if (polled == incarnation) {
             renew();
         }
     }

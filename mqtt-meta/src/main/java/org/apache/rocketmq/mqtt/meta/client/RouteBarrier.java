@@ -7,23 +7,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Waits until all live nodes have the routes up to a revision, but at most for a second. A slower node finds the route
- * later, which is counted. One request is in transit; callers that arrive meanwhile share the next one, and their
- * second starts on arrival. Safe for any thread.
+ * Waits until each node has the routes up to a revision, or has lost its lease. One request is in transit; callers that
+ * arrive meanwhile share the next one. Safe for any thread.
  */
 final class RouteBarrier {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RouteBarrier.class);
-
+    /** How long the leader holds one request. */
     private static final int WAIT_MILLIS = 1_000;
 
     private final Transport transport;
+    private final long mostRequests;
     private final Counter late;
     private final Scheduler scheduler;
 
@@ -32,22 +30,19 @@ final class RouteBarrier {
     private long highest;
     private boolean isSending;
 
-    RouteBarrier(Transport transport, Meters meters, Scheduler scheduler) {
+    RouteBarrier(Transport transport, long leaseMillis, Meters meters, Scheduler scheduler) {
         this.transport = transport;
+        this.mostRequests = 2 * leaseMillis / WAIT_MILLIS + 2; // a new leader starts the leases again
         this.scheduler = scheduler;
         this.late = meters.counter("mqtt_meta_barrier_late");
     }
 
-    /** Completes when the barrier is reached or its time is over; never fails. */
+    /** Fails with category RETRY if the leader has not confirmed the barrier within about two leases. */
     CompletionStage<Void> passed(long revision) {
         CompletableFuture<Void> passed = new CompletableFuture<>();
         boolean begins;
         synchronized (this) {
-            List<CompletableFuture<Void>> group = waiting;
-            if (isSending && group.isEmpty()) {
-                scheduler.after(WAIT_MILLIS, () -> late(group, null)); // even if its request was not sent yet
-            }
-            group.add(passed);
+            waiting.add(passed);
             highest = Math.max(highest, revision);
             begins = !isSending;
             isSending = true;
@@ -70,33 +65,31 @@ final class RouteBarrier {
                 return;
             }
         }
+        ask(group, revision, 1);
+    }
+
+    /** Repeats the same revision, because a slow node might never reach one that keeps growing. */
+    private void ask(List<CompletableFuture<Void>> group, long revision, int number) {
         CompletionStage<Boolean> unused = transport
                 .barrier(revision, WAIT_MILLIS)
                 .whenComplete((reached, fault) -> {
-                    next();
-                    if (fault != null || !reached) {
-                        late(group, fault);
+                    if (fault == null && reached) {
+                        next();
+                        group.forEach(passed -> passed.complete(null));
+                    } else if (number < mostRequests) {
+                        if (number == 1) {
+                            late.increment();
+                        }
+                        scheduler.after(
+                                fault == null ? 0 : RoutePoller.RETRY_MILLIS, () -> ask(group, revision, number + 1));
                     } else {
-                        end(group);
+                        next();
+                        GatewayException failure = new GatewayException(
+                                Category.RETRY,
+                                "not all gateways have confirmed the route"
+                                        + (fault == null ? "" : ": " + GatewayException.plainText(fault)));
+                        group.forEach(passed -> passed.completeExceptionally(failure));
                     }
                 });
-    }
-
-    private void late(List<CompletableFuture<Void>> group, @Nullable Throwable fault) {
-        if (end(group)) {
-            late.increment();
-            LOG.debug("not all nodes have the routes yet", fault);
-        }
-    }
-
-    /** @return whether any caller was still waiting */
-    private boolean end(List<CompletableFuture<Void>> group) {
-        List<CompletableFuture<Void>> callers;
-        synchronized (this) {
-            callers = List.copyOf(group);
-            group.clear();
-        }
-        callers.forEach(passed -> passed.complete(null));
-        return !callers.isEmpty();
     }
 }

@@ -34,7 +34,7 @@ final class RoutePoller implements AutoCloseable {
 
     private static final int ROWS = 2_000;
     private static final int WAIT_MILLIS = 1_000;
-    private static final long RETRY_MILLIS = 200;
+    static final long RETRY_MILLIS = 200;
     private static final long EXPIRY_CHECK_MILLIS = 500;
     private static final long FRESH_MILLIS = 5_000;
 
@@ -145,6 +145,12 @@ final class RoutePoller implements AutoCloseable {
         }
     }
 
+    long revision() {
+        synchronized (waiting) {
+            return reached;
+        }
+    }
+
     /** Whether there was an answer in the last few seconds. */
     boolean isFresh() {
         return isFresh && System.nanoTime() - freshAt < FRESH_MILLIS * 1_000_000;
@@ -223,6 +229,8 @@ final class RoutePoller implements AutoCloseable {
             loadedAt = System.nanoTime();
         }
         isBehind = delta.latest() - since >= ROWS;
+        // Between the pages of a snapshot, polls for changes tell the leader more than this node has.
+        lease.setRouteRevision(cursor == null ? since : -1);
     }
 
     private void follow(Query.RouteChanges query, RouteDelta delta) {

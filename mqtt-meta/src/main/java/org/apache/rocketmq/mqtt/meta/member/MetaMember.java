@@ -332,6 +332,11 @@ public final class MetaMember implements AutoCloseable {
         return machine.routePolls().poll(query, waitMillis);
     }
 
+    /** @return true when all live nodes have the routes up to a revision; false after {@code waitMillis} */
+    public CompletionStage<Boolean> barrier(long revision, int waitMillis) {
+        return machine.routePolls().barrier(revision, waitMillis);
+    }
+
     /** How long this member has been the leader; negative if it does not lead. */
     long leadsForMillis() {
         return isLeader() ? leadership.leadsForMillis() : -1;

@@ -41,15 +41,16 @@ final class MetaRouteTableTest {
     private final MetaClient client =
             new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, meters, scheduler);
     private final RouteReplica replica = new RouteReplica("n");
+    private final NodeLease lease = new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {});
     private final MetaOperations meta = operations();
-    private final MetaRouteTable routes = new MetaRouteTable(meta, replica, "n", 0, scheduler);
-    private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, "n", 5_000, scheduler);
+    private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, "n", 0, scheduler);
+    private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, lease, "n", 5_000, scheduler);
 
     private MetaOperations operations() {
-        NodeLease lease = new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {});
+
         MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
         RoutePoller poller = new RoutePoller(log, replica, lease, nodes, () -> {}, fault -> {}, scheduler);
-        return new MetaOperations(client, poller, new RouteBarrier(log, meters, scheduler));
+        return new MetaOperations(client, poller, new RouteBarrier(log, 60_000, meters, scheduler));
     }
 
     @AfterEach
@@ -87,6 +88,23 @@ final class MetaRouteTableTest {
         added.forEach(MetaRouteTableTest::done);
         assertThat(log.entries.get(1).commands())
                 .containsExactly(added(IntStream.rangeClosed(1, 100).toArray()));
+    }
+
+    @Test
+    void aKnownFilterIsGrantedAfterALostLeaseOnlyWhenTheMetadataHasItAgain() {
+        CompletionStage<Void> first = routes.add(filter(0));
+        log.awaitEntries(1);
+        log.answer(0);
+        done(first);
+
+        routes.lost();
+        CompletionStage<Void> second = routes.add(filter(0));
+        routes.addAllAgain();
+        log.awaitEntries(2);
+        assertThat(second).isNotDone();
+
+        log.answer(1);
+        done(second);
     }
 
     @Test

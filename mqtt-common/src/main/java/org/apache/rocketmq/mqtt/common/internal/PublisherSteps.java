@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+
+/**
+ * Starts a step for each message, in the order of its publisher, or of its topic if it has none. Keeps only the last
+ * waiting step of each. Safe for any thread.
+ */
+public final class PublisherSteps {
+
+    private final Map<Object, CompletableFuture<?>> last = new ConcurrentHashMap<>();
+
+    /** Whether a step for this message would wait for an earlier one. */
+    public boolean isWaiting(Message message) {
+        return !last.isEmpty() && last.containsKey(keyOf(message));
+    }
+
+    public int waitingPublishers() {
+        return last.size();
+    }
+
+    /** Starts a step when it is ready, and the earlier ones have started or failed. They need not be finished. */
+    public <T> CompletionStage<Void> start(
+            Message message, CompletionStage<T> ready, Function<T, CompletionStage<Void>> step) {
+        Object key = keyOf(message);
+        CompletableFuture<CompletionStage<?>> before = new CompletableFuture<>();
+        CompletableFuture<CompletionStage<Void>> started = before.thenCompose(stage -> stage)
+                .handle((done, faultOfAnother) -> ready)
+                .thenCompose(own -> own)
+                .thenApply(step);
+        CompletionStage<?> earlier = last.put(key, started); // one step, because requests come from several threads
+        before.complete(earlier == null ? CompletableFuture.completedStage(null) : earlier);
+        CompletionStage<?> unused = started.whenComplete((done, fault) -> last.remove(key, started));
+        return started.thenCompose(finished -> finished);
+    }
+
+    private static Object keyOf(Message message) {
+        ClientId publisher = message.publisher();
+        return publisher == null ? message.topic() : publisher;
+    }
+}

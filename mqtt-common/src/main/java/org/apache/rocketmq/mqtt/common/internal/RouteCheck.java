@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.internal;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a message back while this node may lack a route for it, together with the later ones of its publisher.
+ *
+ * <p>The check must come after the message was received and before its queues are chosen. Then a pause at any point does
+ * no harm: a route that is granted after the check is also younger than the message. Safe for any thread.
+ */
+public final class RouteCheck {
+
+    private final RouteTable routes;
+    private final @Nullable RouteCopy copy;
+    private final PublisherSteps held = new PublisherSteps();
+
+    public RouteCheck(RouteTable routes) {
+        this.routes = routes;
+        this.copy = RouteCopy.of(routes);
+    }
+
+    /** Whether the queues of a message may be chosen at once. */
+    public boolean passes(Message message) {
+        return copy == null || (hasRoutes(copy, message.topic()) && !held.isWaiting(message));
+    }
+
+    /** @param store is told whether this node has all routes for the message */
+    public CompletionStage<Void> hold(Message message, Function<Boolean, CompletionStage<Void>> store) {
+        return held.start(
+                message,
+                copy == null || hasRoutes(copy, message.topic())
+                        ? CompletableFuture.completedStage(true)
+                        : copy.catchUp(),
+                store);
+    }
+
+    private boolean hasRoutes(RouteCopy known, TopicName topic) {
+        ClientId addressee = topic.addressee();
+        return known.hasAllFilters() && (addressee == null || routes.hasPeer(addressee));
+    }
+}

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.port.internal;
+
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link RouteTable} that is a copy of the routes in the metadata, and so can be behind. See ADR 039. Safe for any
+ * thread.
+ */
+public interface RouteCopy {
+
+    /** Stands for a run that has ended. */
+    long NO_RUN = -1;
+
+    /** Null if the table is never behind. */
+    static @Nullable RouteCopy of(RouteTable routes) {
+        return routes instanceof RouteCopy copy && copy.canBeBehind() ? copy : null;
+    }
+
+    /** False if only this node changes the routes. */
+    boolean canBeBehind();
+
+    /**
+     * Whether the copy has each filter whose {@link RouteTable#add} has completed on any node. It can still lack a
+     * client, because a CONNECT does not wait for other nodes. Cheap.
+     */
+    boolean hasAllFilters();
+
+    /** Whether the copy has got all filters and clients that existed at this call. Completes soon, and never fails. */
+    CompletionStage<Boolean> catchUp();
+
+    /** A run of this node: unless it has ended, the copy has all filters now. */
+    long run();
+
+    /** Asks the metadata whether a run of a node has lost its lease. Fails with RETRY. */
+    CompletionStage<Boolean> hasEnded(String node, long run);
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.RouteTable;
+import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
+
+/** Routes for which a test decides whether they are behind, and what the metadata answers. */
+final class LaggingRoutes implements RouteTable, RouteCopy {
+
+    volatile boolean hasAllFilters = true;
+    volatile long run = NO_RUN;
+    volatile boolean haveRunsEnded;
+    volatile Supplier<CompletionStage<Boolean>> catchUp = () -> CompletableFuture.completedStage(true);
+
+    private final RouteTable known;
+
+    LaggingRoutes(RouteTable known) {
+        this.known = known;
+    }
+
+    void cutOff() {
+        hasAllFilters = false;
+        catchUp = () -> CompletableFuture.completedStage(false);
+    }
+
+    @Override
+    public boolean canBeBehind() {
+        return true;
+    }
+
+    @Override
+    public boolean hasAllFilters() {
+        return hasAllFilters;
+    }
+
+    @Override
+    public CompletionStage<Boolean> catchUp() {
+        return catchUp.get();
+    }
+
+    @Override
+    public long run() {
+        return run;
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasEnded(String node, long asked) {
+        return CompletableFuture.completedStage(haveRunsEnded);
+    }
+
+    @Override
+    public CompletionStage<Void> add(TopicFilter filter) {
+        return known.add(filter);
+    }
+
+    @Override
+    public void remove(TopicFilter filter) {
+        known.remove(filter);
+    }
+
+    @Override
+    public void match(TopicName topic, Consumer<TopicFilter> found) {
+        known.match(topic, found);
+    }
+
+    @Override
+    public boolean hasPeer(ClientId client) {
+        return known.hasPeer(client);
+    }
+
+    @Override
+    public void others(TopicFilter filter, Consumer<String> node) {
+        known.others(filter, node);
+    }
+
+    @Override
+    public void others(ClientId client, Consumer<String> node) {
+        known.others(client, node);
+    }
+
+    @Override
+    public void listen(RouteTable.RouteListener listener) {
+        known.listen(listener);
+    }
+}
