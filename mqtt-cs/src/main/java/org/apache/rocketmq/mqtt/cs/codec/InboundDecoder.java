@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implements InboundFlow {
     private static final Logger LOG = LoggerFactory.getLogger(InboundDecoder.class);
 
+    /** A larger buffer has grown for one packet, and must not stay for the first bytes of the next. */
+    private static final int MAX_KEPT_CAPACITY = 128 << 10;
+
     private final Channel channel;
     private final IncompletePackets incompletePackets;
     private final Set<HoldReason> holds = EnumSet.noneOf(HoldReason.class);
@@ -49,6 +52,11 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
 
     /** Bytes that {@link #next} has read and keeps, because their packet is incomplete. */
     protected int keptBytes() {
+        return 0;
+    }
+
+    /** The whole size of the incomplete packet, if its client may wait for memory; otherwise 0. */
+    protected int awaitedSize() {
         return 0;
     }
 
@@ -228,6 +236,12 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
             decoding = false;
             if (finished || (buffer != null && !buffer.isReadable())) {
                 releaseBuffer();
+            } else if (buffer != null
+                    && buffer.capacity() > MAX_KEPT_CAPACITY
+                    && buffer.readerIndex() > buffer.readableBytes()) {
+                ByteBuf rest = ctx.alloc().buffer(buffer.readableBytes()).writeBytes(buffer);
+                buffer.release();
+                buffer = rest;
             }
         }
         reportIncomplete();
@@ -236,7 +250,11 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
     private void reportIncomplete() {
         int size = (buffer == null ? 0 : buffer.capacity()) + keptBytes();
         boolean awaitsConnAck = inputEnded && !finished && isHeldFor(HoldReason.CONNECTING);
-        if (size > 0 && (canDecode() || awaitsConnAck)) {
+        if (buffer != null && awaitedSize() > IncompletePackets.SMALL) {
+            int capacity = channel.alloc().calculateNewCapacity(awaitedSize(), Integer.MAX_VALUE);
+            incompletePackets.uncount(this);
+            incompletePackets.uploads.add(this, capacity, buffer.readableBytes(), channel.eventLoop());
+        } else if (size > 0 && (canDecode() || awaitsConnAck)) {
             incompletePackets.add(this, size);
         } else {
             incompletePackets.remove(this);

@@ -17,6 +17,8 @@ public interface InboundFlow {
         UNANSWERED,
         /** Too many bytes from all clients of the event loop wait to be stored. */
         LOOP_FULL,
+        /** The client has begun a large packet, and those of others have the memory. */
+        UPLOADS,
         /** The client exceeds its publish rate. */
         RATE,
         /** The node is overloaded and the client publishes. */
@@ -40,6 +42,7 @@ public interface InboundFlow {
     default boolean isThrottled() {
         return isHeldFor(HoldReason.UNANSWERED)
                 || isHeldFor(HoldReason.LOOP_FULL)
+                || isHeldFor(HoldReason.UPLOADS)
                 || isHeldFor(HoldReason.RATE)
                 || isHeldFor(HoldReason.MOVING)
                 || isHeldFor(HoldReason.OVERLOAD);

@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits the memory for packets that the clients of one event loop have sent only in part. Any client can start a large
- * packet, even before its CONNECT is complete, and never finish it. When the total exceeds the limit, the oldest of
- * these connections are closed. Packets of up to {@value #SMALL} bytes are not counted.
+ * Limits the memory for packets that the clients of one event loop have sent only in part. MQTT clients that have
+ * logged in wait in the {@link UploadQueue}. Other packets, such as a CONNECT, may never be finished: when their total
+ * exceeds the limit, the oldest of these connections are closed. Packets of up to {@value #SMALL} bytes are not counted.
  *
  * <p>Owns the list of the large packets, oldest first. Event loop only; lives as long as the loop.
  */
@@ -17,6 +17,7 @@ public final class IncompletePackets {
 
     static final int SMALL = 16 << 10;
 
+    final UploadQueue uploads;
     private final long limit;
     private final LinkedHashMap<InboundDecoder, Integer> waiting = new LinkedHashMap<>();
     /** Total size of the waiting packets. */
@@ -24,6 +25,7 @@ public final class IncompletePackets {
 
     IncompletePackets(long limit) {
         this.limit = limit;
+        this.uploads = new UploadQueue(limit);
     }
 
     /** For one event loop: its share of a quarter of the direct memory, but at least two of the largest packets. */
@@ -35,7 +37,7 @@ public final class IncompletePackets {
     /** Records the bytes held for an incomplete packet. Its age does not change. */
     void add(InboundDecoder decoder, int size) {
         if (size <= SMALL) {
-            remove(decoder);
+            uncount(decoder);
             return;
         }
         Integer previous = waiting.put(decoder, size);
@@ -52,6 +54,11 @@ public final class IncompletePackets {
 
     /** The packet is complete, or the connection is closed. */
     void remove(InboundDecoder decoder) {
+        uploads.remove(decoder);
+        uncount(decoder);
+    }
+
+    void uncount(InboundDecoder decoder) {
         Integer previous = waiting.isEmpty() ? null : waiting.remove(decoder);
         bytes -= previous == null ? 0 : previous;
     }

@@ -20,6 +20,7 @@ public final class PacketDecoder extends InboundDecoder {
     private final int maxPacketSize;
 
     private @Nullable Dialect dialect;
+    private int awaitedSize;
     /** Null unless the client uses MQTT 5.0. */
     private @Nullable TopicAliases aliases;
 
@@ -53,6 +54,7 @@ public final class PacketDecoder extends InboundDecoder {
     /** Returns a Packet, a Fault, or null if the packet is incomplete. */
     @Override
     protected @Nullable Object next(ByteBuf in) {
+        awaitedSize = 0;
         int readable = in.readableBytes();
         if (readable == 0) {
             return null;
@@ -97,7 +99,13 @@ public final class PacketDecoder extends InboundDecoder {
                     Fault.Kind.TOO_LARGE,
                     type + " remaining length: " + length + " (expected: at most " + type.maxLength() + ")");
         }
+        awaitedSize = readable < size && dialect != null ? size : 0;
         return readable < size ? null : parse(in, type, flags, start + 1 + digits, start + size);
+    }
+
+    @Override
+    protected int awaitedSize() {
+        return awaitedSize;
     }
 
     private @Nullable Fault headerFault(PacketType type, int flags) {

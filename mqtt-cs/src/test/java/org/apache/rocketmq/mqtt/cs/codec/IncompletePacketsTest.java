@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.junit.jupiter.api.AfterEach;
@@ -26,11 +28,13 @@ final class IncompletePacketsTest {
     void nothingIsLeft() {
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
         assertThat(partials.bytes).isZero();
+        assertThat(partials.uploads.bytes).isZero();
         assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
 
     private EmbeddedChannel client() {
         EmbeddedChannel channel = new EmbeddedChannel();
+        channel.freezeTime();
         channel.pipeline().addLast(new PacketDecoder(channel, LARGEST, partials));
         channels.add(channel);
         return channel;
@@ -60,37 +64,42 @@ final class IncompletePacketsTest {
     }
 
     @Test
-    void closesTheOldestConnectionWhenTheLimitIsReached() {
-        EmbeddedChannel first = connected("1");
-        EmbeddedChannel second = connected("2");
-        EmbeddedChannel third = connected("3");
-        send(first, begin(40 * KB));
-        send(second, begin(40 * KB));
-        assertThat(isGivenUp(first)).isFalse();
-        send(third, begin(40 * KB));
-        assertThat(isGivenUp(first)).isTrue();
-        assertThat(isGivenUp(second)).isFalse();
-        assertThat(isGivenUp(third)).isFalse();
-        assertThat(partials.bytes).isLessThanOrEqualTo(100 * KB);
-        send(first, new byte[40 * KB]);
-        assertThat(partials.bytes).as("it is heard no more").isLessThanOrEqualTo(100 * KB);
+    void largePacketsArriveInTurn() {
+        byte[] whole = Bytes.publish("a", "x".repeat(900 * KB));
+        List<EmbeddedChannel> clients = List.of(connected("1"), connected("2"), connected("3"));
+        clients.forEach(client -> send(client, begin(KB)));
+        for (int i = 0; i < clients.size(); i++) {
+            assertThat(clients.subList(i, 3))
+                    .filteredOn(each -> each.config().isAutoRead())
+                    .containsExactly(clients.get(i));
+            send(clients.get(i), Arrays.copyOfRange(whole, KB, whole.length));
+            assertThat(clients.get(i).<Object>readInbound()).isInstanceOf(Packet.Publish.class);
+        }
     }
 
     @Test
-    void completePacketsResetTheAge() {
-        EmbeddedChannel busy = connected("busy");
-        EmbeddedChannel idle = connected("idle");
-        byte[] whole = Bytes.publish("a", "x".repeat(39 * KB));
-        byte[] part = new byte[whole.length - 1];
-        System.arraycopy(whole, 0, part, 0, part.length);
-        send(busy, part);
-        send(idle, begin(40 * KB));
-        send(busy, new byte[] {whole[whole.length - 1]});
-        assertThat(busy.<Object>readInbound()).isInstanceOf(Packet.Publish.class);
-        send(busy, part);
-        send(connected("more"), begin(40 * KB));
-        assertThat(isGivenUp(idle)).isTrue();
-        assertThat(isGivenUp(busy)).isFalse();
+    void closesAnUploadOnlyIfItStallsWhileOthersWait() {
+        EmbeddedChannel slow = connected("slow");
+        EmbeddedChannel next = connected("next");
+        send(slow, begin(KB));
+        passPeriod();
+        send(next, begin(KB));
+        send(slow, new byte[5 * KB]);
+        passPeriod();
+        assertThat(isGivenUp(slow)).isFalse();
+
+        send(slow, new byte[1]);
+        passPeriod();
+        assertThat(isGivenUp(slow)).isTrue();
+        assertThat(next.config().isAutoRead()).isTrue();
+    }
+
+    private void passPeriod() {
+        channels.forEach(each -> {
+            each.advanceTimeBy(UploadQueue.PERIOD_SECONDS, TimeUnit.SECONDS);
+            each.runPendingTasks();
+        });
+        channels.forEach(EmbeddedChannel::runPendingTasks);
     }
 
     @Test
