@@ -14,7 +14,9 @@ import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5PayloadFormatIndicator;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +133,50 @@ final class Mqtt5BackendTest {
             SdkClients.inBackground(service::shutdown);
             device.disconnect();
         }
+    }
+
+    @Test
+    void aReturningDeviceGetsTheCommandsBetweenManyExpiredMessages_MQTT5_3_3_2_5(GatewayUnderTest gateway)
+            throws Exception {
+        Mqtt5BlockingClient observer = connect(gateway);
+        Mqtt5BlockingClient device = connect(gateway);
+        device.disconnect();
+        device.connectWith().sessionExpiryInterval(600).send();
+        device.publishWith().topic(first + "/state").qos(MqttQos.AT_LEAST_ONCE).send(); // creates the RocketMQ topic
+        subscribe(device, first + "/in/#");
+        device.disconnect();
+        DefaultMQProducer service = producer(gateway);
+        try (Mqtt5Publishes observed = observer.publishes(MqttGlobalPublishFilter.ALL);
+                Mqtt5Publishes received = device.publishes(MqttGlobalPublishFilter.ALL)) {
+            subscribe(observer, first + "/in/cmd");
+            for (String command : List.of("unlock", "lock")) {
+                List<Message> batch = new ArrayList<>();
+                for (int i = 0; i < 1_000; i++) {
+                    batch.add(expiringAt(1, "/in/traffic", "jam"));
+                }
+                batch.add(expiringAt(System.currentTimeMillis() + 600_000, "/in/cmd", command));
+                service.send(batch);
+                assertThat(observed.receive(30, SECONDS)).isPresent();
+            }
+
+            device.connectWith().cleanStart(false).send();
+
+            assertThat(received.receive(30, SECONDS).orElseThrow().getPayloadAsBytes())
+                    .isEqualTo(bytes("unlock"));
+            assertThat(received.receive(30, SECONDS).orElseThrow().getPayloadAsBytes())
+                    .isEqualTo(bytes("lock"));
+            device.disconnect();
+        } finally {
+            SdkClients.inBackground(service::shutdown);
+            observer.disconnect();
+        }
+    }
+
+    private Message expiringAt(long millis, String levels, String payload) {
+        Message message = new Message(first, bytes(payload));
+        message.putUserProperty("originMqttTopic", first + levels);
+        message.putUserProperty("mqttExpireAt", Long.toString(millis));
+        return message;
     }
 
     private Message request(DefaultMQProducer service) {

@@ -9,9 +9,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
@@ -37,7 +40,7 @@ final class Tallies {
     /** A message with a late expiry keeps readers from skipping so many entries behind it. */
     private static final int MOST_BEHIND_LATEST_EXPIRY = 256;
 
-    private static final int BYTES_PER_QUEUE = 384;
+    private static final int BYTES_PER_QUEUE = 512;
 
     private final LoadingCache<Key, Counter> counters = CacheBuilder.newBuilder()
             .maximumSize(Runtime.getRuntime().maxMemory() / 64 / BYTES_PER_QUEUE)
@@ -47,7 +50,8 @@ final class Tallies {
     /** A broker that was away may have lost counted entries, and have others in their place. */
     private record Key(Broker broker, int absences, long logGeneration, String queue) {}
 
-    private record Entry(Counter counter, Lifetimes lifetimes) {}
+    /** @param behind see {@link Counter#begin} */
+    private record Entry(Counter counter, long behind, Lifetimes lifetimes) {}
 
     /** @param send stores the message once, with the given properties */
     CompletionStage<SendResponse> count(
@@ -62,20 +66,21 @@ final class Tallies {
         String tally = null;
         for (Map.Entry<String, Lifetimes> queue : byQueue.entrySet()) {
             Counter counter = counters.getUnchecked(new Key(broker, absences, generation, queue.getKey()));
-            entries.add(new Entry(counter, queue.getValue()));
+            entries.add(new Entry(counter, counter.begin(), queue.getValue()));
             if (tally == null) {
                 Tally due = counter.takeIfDue(message.body().size() > LARGE_BYTES ? byQueue.size() : ENTRIES_PER_TALLY);
                 tally = due == null ? null : due.encode(queue.getKey());
             }
         }
-        return send.apply(tally == null ? message.properties() : with(tally, message.properties()))
-                .thenApply(response -> {
-                    if (response.isStored() && response.position() >= 0 && broker.doubts.absences() == absences) {
-                        entries.forEach(
-                                each -> each.counter.add(Broker.uncounted(response.position()), each.lifetimes));
-                    }
-                    return response;
-                });
+        Map<String, String> properties = tally == null ? message.properties() : with(tally, message.properties());
+        return Stages.start(() -> send.apply(properties), Runnable::run).whenComplete((response, fault) -> {
+            boolean counts = fault == null
+                    && response.isStored()
+                    && response.position() >= 0
+                    && broker.doubts.absences() == absences;
+            long logOffset = counts ? Broker.uncounted(response.position()) : -1;
+            entries.forEach(each -> each.counter.end(each.behind, logOffset, each.lifetimes));
+        });
     }
 
     private static Map<String, Lifetimes> shortLifetimesOf(Content message) {
@@ -92,12 +97,21 @@ final class Tallies {
         return all;
     }
 
-    /** The tally of one queue. Guarded by this. */
+    /**
+     * The tally of one queue. Answers come in any order, but it counts in that of the log, so that it lacks no entry before
+     * its last one. Guarded by this.
+     */
     private static final class Counter {
+
+        /** How many sends are not answered, by the result of {@link #begin}. */
+        private final NavigableMap<Long, Integer> open = new TreeMap<>();
+
+        /** Entries by log offset that an open send may precede. They wait for at most its time-out. */
+        private final NavigableMap<Long, Lifetimes> waiting = new TreeMap<>();
 
         private Tally tally = newTally();
         private long writtenEntries;
-        private long writtenLogOffset = -1;
+        private long latestLogOffset = -1;
         private int behindLatestExpiry;
 
         private static Tally newTally() {
@@ -109,14 +123,28 @@ final class Tallies {
                 return null;
             }
             writtenEntries = tally.entries();
-            writtenLogOffset = tally.lastLogOffset();
             return tally;
         }
 
-        synchronized void add(long logOffset, Lifetimes lifetimes) {
-            if (logOffset <= writtenLogOffset) {
-                return; // the answer is late: readers would take another entry behind the written tally for this one
+        /** A send begins. Returns a log offset behind which its entry will be. */
+        synchronized long begin() {
+            open.merge(latestLogOffset, 1, Integer::sum);
+            return latestLogOffset;
+        }
+
+        /** @param logOffset -1 if the send may have failed */
+        synchronized void end(long behind, long logOffset, Lifetimes lifetimes) {
+            open.computeIfPresent(behind, (key, sends) -> sends == 1 ? null : sends - 1);
+            if (logOffset > behind) {
+                waiting.put(logOffset, lifetimes);
+                latestLogOffset = Math.max(latestLogOffset, logOffset);
             }
+            Map<Long, Lifetimes> complete = open.isEmpty() ? waiting : waiting.headMap(open.firstKey(), true);
+            complete.forEach(this::add);
+            complete.clear();
+        }
+
+        private void add(long logOffset, Lifetimes lifetimes) {
             if (lifetimes.others() > 0) {
                 behindLatestExpiry =
                         lifetimes.othersUntil() < tally.lifetimes().othersUntil() ? behindLatestExpiry + 1 : 0;

@@ -20,9 +20,9 @@ public record Tally(long id, long entries, long lastLogOffset, Lifetimes lifetim
 
     private static final int NUMBERS = 7;
 
-    /** With one more entry. */
+    /** With one more entry, which is behind the others. */
     public Tally plus(long logOffset, Lifetimes ofEntry) {
-        return new Tally(id, entries + 1, Math.max(lastLogOffset, logOffset), lifetimes.plus(ofEntry));
+        return new Tally(id, entries + 1, logOffset, lifetimes.plus(ofEntry));
     }
 
     /** The value of {@link MessageProperties#TALLY}: the queue and the numbers, separated by commas. */

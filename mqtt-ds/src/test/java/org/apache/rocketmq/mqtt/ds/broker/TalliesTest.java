@@ -40,15 +40,15 @@ final class TalliesTest {
     }
 
     @Test
-    void leavesOutAMessageBeforeTheLastEntryOfAWrittenTally() {
+    void waitsForALateAnswerSoThatNoEarlierEntryIsMissing() {
         CompletableFuture<SendResponse> late = send(0, 0);
         position++;
         store(0, 0, 17);
         late.complete(new SendResponse(SendResult.STORED, 0, ""));
-        store(0, 0, 16);
+        store(0, 0, 17);
 
-        assertThat(written).extracting(Tally::entries).containsExactly(16L, 32L);
-        assertThat(written).extracting(Tally::lastLogOffset).containsExactly(16L, 32L);
+        assertThat(written).extracting(Tally::entries).containsExactly(18L, 34L);
+        assertThat(written).extracting(Tally::lastLogOffset).containsExactly(17L, 33L);
     }
 
     @Test
