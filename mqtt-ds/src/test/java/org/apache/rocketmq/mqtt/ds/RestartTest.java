@@ -88,6 +88,21 @@ final class RestartTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    void readsTheTopicThatASubscribedLevelGotDuringTheDowntime() throws Exception {
+        String nameServer = SharedRocketMq.get().namesrvAddr();
+        TopicFilter filter = new TopicFilter(topic);
+        DataServer first = server(nameServer, metadata);
+        routes.add(filter);
+        StartPoint from =
+                first.queues().startPoint(filter).toCompletableFuture().get(20, SECONDS);
+        first.close();
+        send(service(nameServer), "first in a new topic");
+        Subscriber back = open.add(Subscriber.resuming(filter, from, server(nameServer, metadata)));
+        await().atMost(20, SECONDS).until(() -> back.payloads().contains("first in a new topic"));
+    }
+
+    @Test
+    @Execution(ExecutionMode.CONCURRENT)
     void readsATopicCreatedDuringTheDowntimeFromItsStart() throws Exception {
         String nameServer = SharedRocketMq.get().namesrvAddr();
         DefaultMQProducer service = service(nameServer);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 
@@ -49,9 +50,9 @@ final class WillBursts {
                 || !senders.arrivals().allReadReferences()) {
             return false;
         }
-        String topic = senders.context()
-                .topics()
-                .storedIn(publication.original().sender().parent());
+        String parent = publication.original().sender().parent();
+        TopicDirectory directory = senders.context().topics();
+        String topic = directory.known(parent) == null ? parent : directory.storedIn(parent);
         synchronized (this) {
             topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
         }
