@@ -9,12 +9,12 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueuePosition;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.cs.Slices;
@@ -60,18 +60,22 @@ public record DeliveryMove(SessionDelivery delivery) {
     /** Ends all output, and returns what the session store lacks of the positions and of the messages in flight. */
     public List<SessionChange> stop() {
         delivery.context.output.close();
+        StartPoint firstPoint = delivery.context.loop.queues.firstPoint();
         List<SessionChange> changes = new ArrayList<>();
         for (QueueSubscription each : delivery.subscriptions) {
+            if (each.filter != null && each.isAtStart(firstPoint)) {
+                continue;
+            }
             QueuePosition position = each.position();
             Map<String, Long> next = new HashMap<>(position.next().marks());
             if (!each.isResumed()) { // the next gateway would read all of a broker that has come since the SUBSCRIBE
-                delivery.context.loop.queues.firstPoint().marks().forEach((broker, first) -> {
+                firstPoint.marks().forEach((broker, first) -> {
                     if (each.from.at(broker) == 0) {
                         next.merge(broker, first, Math::max);
                     }
                 });
             }
-            if (each.filter != null && delivery.context.writer.isStored()) { // the store has where it began
+            if (each.filter != null) { // the store has where it began
                 next.entrySet().removeAll(each.from.marks().entrySet());
             }
             next.forEach((broker, place) -> changes.add(new SessionChange.Moved(each.queue, broker, place)));
@@ -96,9 +100,10 @@ public record DeliveryMove(SessionDelivery delivery) {
                 && store.storesParts();
         for (QueueSubscription each : delivery.subscriptions) {
             absence = each.absence == null ? absence : each.absence.memory(); // they share one
-            DeliveryMemory.RetainedLists own = Objects.requireNonNullElseGet(
-                            each.deduplicator, RetainedDeduplicator::new)
-                    .memory(each.prefetchedUpTo, delivery.retained().unfinished(each));
+            List<DeliveryMemory.RestOfList> unfinished = delivery.retained().unfinished(each);
+            DeliveryMemory.RetainedLists own = each.deduplicator == null
+                    ? new DeliveryMemory.RetainedLists(each.prefetchedUpTo, unfinished, List.of(), List.of())
+                    : each.deduplicator.memory(each.prefetchedUpTo, unfinished);
             if (!own.equals(DeliveryMemory.RetainedLists.NONE)) {
                 lists.put(hasShortNames ? shortName(each) : each.queue.value(), own);
             }

@@ -66,6 +66,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Revision up to which the retained messages were read: live messages up to it are duplicates. */
     long prefetchedUpTo;
 
+    /** Its unfinished queries, the oldest first. They belong to the {@link RetainedSender}. */
+    List<RetainedQuery> retainedQueries = List.of();
+
     /** Null unless a long list of retained messages is read, or messages of it are awaited live. */
     @Nullable
     RetainedDeduplicator deduplicator;
@@ -382,6 +385,21 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
             }
         }
         return reached;
+    }
+
+    /** Whether its start point is still its position, at all brokers of the given point. */
+    boolean isAtStart(StartPoint brokers) {
+        for (QueueDelivery delivery : deliveries) {
+            if (delivery.isUsed()) {
+                return false;
+            }
+        }
+        for (String broker : brokers.marks().keySet()) {
+            if (from.at(broker) == 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public QueuePosition position() {

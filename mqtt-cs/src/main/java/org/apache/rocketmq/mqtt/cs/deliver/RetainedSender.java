@@ -218,14 +218,16 @@ public final class RetainedSender extends MessageSource {
             removeOldest(query.subscription);
         }
         context.meters.retainedQueries.up();
+        query.subscription.retainedQueries = Stream.concat(
+                        query.subscription.retainedQueries.stream(), Stream.of(query))
+                .toList();
         (query.hasPage() ? withPage : withoutPage).add(query);
         sources.ready(this);
     }
 
     private void removeOldest(QueueSubscription subscription) {
-        Stream.concat(withoutPage.stream(), withPage.stream())
-                .filter(query -> query.subscription == subscription)
-                .findFirst()
+        subscription.retainedQueries.stream()
+                .min(Comparator.comparing(RetainedQuery::hasPage))
                 .ifPresent(query -> {
                     context.meters.retainedNotRepeated.increment();
                     remove(query);
@@ -237,10 +239,9 @@ public final class RetainedSender extends MessageSource {
     }
 
     List<DeliveryMemory.RestOfList> unfinished(QueueSubscription subscription) {
-        return Stream.concat(withPage.stream(), withoutPage.stream())
-                .filter(query -> query.subscription == subscription)
-                .map(RetainedQuery::rest)
-                .toList();
+        return subscription.retainedQueries.isEmpty()
+                ? List.of()
+                : subscription.retainedQueries.stream().map(RetainedQuery::rest).toList();
     }
 
     /** Continues the queries of a connection that has moved. */
@@ -292,10 +293,7 @@ public final class RetainedSender extends MessageSource {
     /** Ends all queries of a subscription. */
     void stop(QueueSubscription subscription) {
         stored.remove(subscription);
-        Stream.concat(withPage.stream(), withoutPage.stream())
-                .filter(query -> query.subscription == subscription)
-                .toList()
-                .forEach(this::remove);
+        subscription.retainedQueries.forEach(this::remove);
         if (!withoutPage.isEmpty()) {
             sources.ready(this);
         }
@@ -315,6 +313,9 @@ public final class RetainedSender extends MessageSource {
         }
         if (withPage.remove(query) || withoutPage.remove(query)) {
             context.meters.retainedQueries.down();
+            query.subscription.retainedQueries = List.copyOf(query.subscription.retainedQueries.stream()
+                    .filter(each -> each != query)
+                    .toList());
         }
         end(query);
     }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.channel.group.ChannelGroup;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.slf4j.Logger;
@@ -27,9 +28,11 @@ final class LastStreams {
     /**
      * Blocks while they keep leaving, at the pace of the other gateways, or in a hurry if that is too slow. Closes the
      * rest as a gateway without a front does.
+     *
+     * @param isParking whether sessions are on their way to the metadata; a large one takes several rounds
      */
-    static void finish(ChannelGroup streams, Runnable hurry) {
-        if (haveLeft(streams.size(), () -> remainingAfterRound(streams), hurry)) {
+    static void finish(ChannelGroup streams, Runnable hurry, BooleanSupplier isParking) {
+        if (haveLeft(streams.size(), () -> remainingAfterRound(streams), hurry, isParking)) {
             return;
         }
         LOG.warn("{} connections of fronts have not moved within closeTimeoutMs, closing them", streams.size());
@@ -39,14 +42,14 @@ final class LastStreams {
     }
 
     /** @param round waits for the streams, and returns how many remain */
-    static boolean haveLeft(int streams, IntSupplier round, Runnable hurry) {
+    static boolean haveLeft(int streams, IntSupplier round, Runnable hurry, BooleanSupplier isParking) {
         int remaining = streams;
         boolean isHurried = false;
         for (int roundsLeft = ROUNDS - 1; roundsLeft >= 0 && remaining > 0; roundsLeft--) {
             int before = remaining;
             remaining = round.getAsInt();
             int left = before - remaining;
-            if (isHurried && left <= 0) {
+            if (isHurried && left <= 0 && !isParking.getAsBoolean()) {
                 return false;
             }
             // a single round says little: a stall of the broker or the metadata can take most of it

@@ -288,7 +288,7 @@ public final class MqttServer implements AutoCloseable {
             closeUnanswered();
         }
         if (fronts != null) {
-            LastStreams.finish(connections, fronts.streams::hurry);
+            LastStreams.finish(connections, fronts.streams::hurry, node::isParking);
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
         node.groups().close().toCompletableFuture().join();

@@ -100,4 +100,9 @@ public record NodeServices(
     boolean canMoveSessions() {
         return ports.sessions() instanceof SessionParking parking && parking.canPark();
     }
+
+    /** Whether connections have begun to leave, and the metadata can take their sessions. */
+    public boolean isParking() {
+        return meters.leaving.value() > 0 && ports.nodes().isLeaseSure();
+    }
 }

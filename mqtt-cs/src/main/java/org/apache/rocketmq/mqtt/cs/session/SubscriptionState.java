@@ -102,8 +102,11 @@ final class SubscriptionState {
         return new SessionChange.Subscribed(filter, wanted.qos(), queueOf(filter, queues), from, wanted.options());
     }
 
-    /** The change that parks the subscription of a clean session. Positions in light queues follow by themselves. */
+    /** The change that parks the subscription of a clean session. Positions beyond its start follow by themselves. */
     SessionChange parked(LightQueues queues) {
+        if (delivery != null) {
+            return change(queues, delivery.start());
+        }
         return change(
                 queues, replay == null ? StartPoint.EARLIEST : replay.position().stored());
     }

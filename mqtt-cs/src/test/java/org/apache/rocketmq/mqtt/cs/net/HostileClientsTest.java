@@ -233,9 +233,9 @@ final class HostileClientsTest {
             String answer = greedy.receive(3 + 2 + 1_000);
             assertThat(answer).startsWith("90ea07" + "0009" + "000102000102");
             greedy.send(subscribe(10, "one/more", 0));
-            assertThat(greedy.receive(5)).isEqualTo("9003000a80");
+            assertThat(greedy.receive(5)).isEqualTo("9003000a00");
         }
-        assertThat(count("mqtt_subscriptions_refused")).isEqualTo(1);
+        assertThat(count("mqtt_subscriptions_refused")).isZero();
     }
 
     /** A shared subscription needs a name and a filter. Without a second level, the text is an ordinary filter. */

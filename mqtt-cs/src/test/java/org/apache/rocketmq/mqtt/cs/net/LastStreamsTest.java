@@ -22,7 +22,7 @@ final class LastStreamsTest {
     })
     void hurriesOnlyIfThePaceIsTooSlow(int paced, int hurried, int roundOfHurry, int lastRound, boolean allLeave) {
         boolean haveLeft = LastStreams.haveLeft(
-                remaining, () -> round(hurriedAfter == 0 ? paced : hurried), () -> hurriedAfter = rounds);
+                remaining, () -> round(hurriedAfter == 0 ? paced : hurried), () -> hurriedAfter = rounds, () -> false);
 
         assertThat(haveLeft).isEqualTo(allLeave);
         assertThat(hurriedAfter).isEqualTo(roundOfHurry);
@@ -31,11 +31,17 @@ final class LastStreamsTest {
 
     @Test
     void oneSlowRoundCausesNoHurry() {
-        boolean haveLeft =
-                LastStreams.haveLeft(remaining, () -> round(rounds == 10 ? 10 : 100), () -> hurriedAfter = rounds);
+        boolean haveLeft = LastStreams.haveLeft(
+                remaining, () -> round(rounds == 10 ? 10 : 100), () -> hurriedAfter = rounds, () -> false);
 
         assertThat(haveLeft).isTrue();
         assertThat(hurriedAfter).isZero();
+    }
+
+    @Test
+    void waitsForASessionThatTakesLongToPark() {
+        assertThat(LastStreams.haveLeft(remaining, () -> round(rounds < 5 ? 0 : remaining), () -> {}, () -> true))
+                .isTrue();
     }
 
     private int round(int leaving) {
