@@ -2,19 +2,27 @@
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.compare.Campaign;
 import org.apache.rocketmq.mqtt.common.compare.Mosquitto;
 import org.apache.rocketmq.mqtt.common.compare.ProgramGenerator;
+import org.apache.rocketmq.mqtt.common.compare.Situation;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +57,30 @@ final class MosquittoComparisonTest {
 
             assertThat(gateway.metric("mqtt_moves_total{result=\"arrived\"}") > 0)
                     .isEqualTo(movesAfterEachPacket);
+        }
+    }
+
+    /** All run at once, since most of them wait. They leave sessions and groups behind, so they get their own gateway. */
+    @Test
+    void timeSlowReadersLimitsAndGroupsShowOnlyListedDifferences() throws IOException {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (Mosquitto mosquitto = Mosquitto.start();
+                GatewayUnderTest gateway = GatewayUnderTest.beside(RocketMqUnderTest.nameServer())) {
+            List<Executable> checks = new ArrayList<>();
+            for (Situation situation : Situation.all()) {
+                Future<String> ours = threads.submit(() -> situation.runOn(gateway.address()));
+                Future<String> theirs = threads.submit(() -> situation.runOn(mosquitto.address()));
+                checks.add(() -> assertThat(ours.get(3, TimeUnit.MINUTES))
+                        .as(situation.name())
+                        .isEqualTo(situation.expected()));
+                // a later mosquitto may behave like the gateway
+                checks.add(() -> assertThat(theirs.get(3, TimeUnit.MINUTES))
+                        .as("%s on mosquitto", situation.name())
+                        .isIn(situation.onMosquitto(), situation.expected()));
+            }
+            assertAll(checks);
+        } finally {
+            threads.shutdownNow();
         }
     }
 

@@ -15,8 +15,6 @@ final class PacketWriter {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    private PacketWriter() {}
-
     static byte[] connect(Namespace names, String client, Action connect, @Nullable Message will) {
         boolean mqtt5 = Step.isMqtt5(client);
         int flags = connect.has(mqtt5 ? Option.RESUME : Option.PERSISTENT) ? 0 : 0x02;
@@ -127,41 +125,45 @@ final class PacketWriter {
         return body.packet(0xE0);
     }
 
-    private PacketWriter u8(int value) {
+    PacketWriter u8(int value) {
         out.write(value);
         return this;
     }
 
-    private PacketWriter u16(int value) {
+    PacketWriter u16(int value) {
         return u8(value >> 8).u8(value);
     }
 
-    private PacketWriter u32(int value) {
+    PacketWriter u32(int value) {
         return u16(value >> 16).u16(value);
     }
 
-    private PacketWriter variable(int value) {
+    PacketWriter variable(int value) {
         return value < 0x80 ? u8(value) : u8(value | 0x80).variable(value >> 7);
     }
 
-    private PacketWriter raw(byte[] bytes) {
+    PacketWriter raw(byte[] bytes) {
         out.writeBytes(bytes);
         return this;
     }
 
-    private PacketWriter binary(byte[] bytes) {
+    PacketWriter binary(byte[] bytes) {
         return u16(bytes.length).raw(bytes);
     }
 
-    private PacketWriter text(String text) {
+    PacketWriter text(String text) {
         return binary(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private PacketWriter properties(boolean mqtt5, PacketWriter properties) {
+    PacketWriter properties(boolean mqtt5, PacketWriter properties) {
         return mqtt5 ? variable(properties.out.size()).raw(properties.out.toByteArray()) : this;
     }
 
-    private byte[] packet(int firstByte) {
+    byte[] bytes() {
+        return out.toByteArray();
+    }
+
+    byte[] packet(int firstByte) {
         return new PacketWriter()
                 .u8(firstByte)
                 .variable(out.size())

@@ -83,8 +83,11 @@ final class ProgramTest {
                 .map(line -> line.split("`", -1)[1])
                 .toList();
         assertThat(listed)
-                .containsExactlyInAnyOrderElementsOf(Stream.of(KnownDifference.values())
-                        .map(KnownDifference::label)
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(
+                                Stream.of(KnownDifference.values()).map(KnownDifference::label),
+                                Situation.all().stream()
+                                        .filter(each -> !each.expected().equals(each.onMosquitto()))
+                                        .map(Situation::name))
                         .toList());
     }
 }

@@ -1,0 +1,330 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.common.compare;
+
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One connection of a {@link Situation}. It reads only while a method waits for a packet. Its run's thread owns it. */
+final class ScriptClient {
+
+    static final String END = "end";
+
+    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int RECEIVE_BUFFER_BYTES = 64 * 1_024;
+
+    private final InetSocketAddress server;
+    private final String id;
+    private final boolean mqtt5;
+    private final Socket socket = new Socket();
+    private final PacketWriter properties = new PacketWriter();
+    private final PacketWriter will = new PacketWriter();
+    private final Queue<Received> received = new ArrayDeque<>();
+    private int flags = 0x02;
+    private int keepAlive = 600;
+    private int packetId;
+    private String answer = "";
+
+    /** @param label the payload without its padding, with a note if it has DUP */
+    record Received(String label, int size, int qos, int packetId, Map<Integer, List<String>> properties) {}
+
+    ScriptClient(InetSocketAddress server, String id, boolean mqtt5) {
+        this.server = server;
+        this.id = id;
+        this.mqtt5 = mqtt5;
+    }
+
+    ScriptClient keepAlive(int seconds) {
+        keepAlive = seconds;
+        return this;
+    }
+
+    ScriptClient persistent() {
+        return expiresAfter(PacketWriter.HOUR);
+    }
+
+    ScriptClient expiresAfter(int seconds) {
+        flags &= ~0x02;
+        properties.u8(0x11).u32(seconds);
+        return this;
+    }
+
+    ScriptClient receiveMaximum(int messages) {
+        properties.u8(0x21).u16(messages);
+        return this;
+    }
+
+    ScriptClient maximumPacketSize(int bytes) {
+        properties.u8(0x27).u32(bytes);
+        return this;
+    }
+
+    ScriptClient will(String topic, int delaySeconds) {
+        flags |= 0x0C; // QoS 1
+        will.properties(mqtt5, new PacketWriter().u8(0x18).u32(delaySeconds))
+                .text(topic)
+                .text("will");
+        return this;
+    }
+
+    ScriptClient connect() throws IOException {
+        socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.connect(server, PATIENCE_MILLIS);
+        send(new PacketWriter()
+                .text("MQTT")
+                .u8(mqtt5 ? 5 : 4)
+                .u8(flags)
+                .u16(keepAlive)
+                .properties(mqtt5, properties)
+                .text(id)
+                .raw(will.bytes())
+                .packet(0x10));
+        ServerPacket connAck = await(ServerPacket.CONNACK);
+        boolean isPresent = connAck.u8() == 1;
+        int code = connAck.u8();
+        answer = code != 0 ? "refused " + code : isPresent ? "session present" : "new session";
+        return this;
+    }
+
+    /** The last CONNACK or SUBACK. */
+    String answer() {
+        return answer;
+    }
+
+    ScriptClient subscribe(String filter, int options) throws IOException {
+        return subscribe(List.of(filter), options);
+    }
+
+    ScriptClient subscribe(List<String> filters, int options) throws IOException {
+        PacketWriter body = new PacketWriter().u16(++packetId).properties(mqtt5, new PacketWriter());
+        filters.forEach(filter -> body.text(filter).u8(options));
+        send(body.packet(0x82));
+        ServerPacket subAck = await(ServerPacket.SUBACK);
+        subAck.u16();
+        propertiesOf(subAck);
+        answer = Stream.generate(subAck::u8)
+                .limit(filters.size())
+                .distinct()
+                .map(Integer::toHexString)
+                .collect(Collectors.joining(" ", "SUBACK ", ""));
+        return this;
+    }
+
+    ScriptClient unsubscribe(String filter) throws IOException {
+        send(new PacketWriter()
+                .u16(++packetId)
+                .properties(mqtt5, new PacketWriter())
+                .text(filter)
+                .packet(0xA2));
+        await(ServerPacket.UNSUBACK);
+        return this;
+    }
+
+    ScriptClient publish(String topic, String payload, int qos) throws IOException {
+        return publish(topic, payload, qos, false, 0);
+    }
+
+    /** @param expirySeconds 0: none */
+    ScriptClient publish(String topic, String payload, int qos, boolean retain, int expirySeconds) throws IOException {
+        sendPublish(topic, payload, qos, retain, expirySeconds);
+        finishPublish(qos);
+        return this;
+    }
+
+    /** Publishes the numbers from 1, padded to a size. With QoS 1, it sends all before it reads an acknowledgement. */
+    ScriptClient publishNumbers(String topic, int count, int qos, int size) throws IOException {
+        for (int i = 1; i <= count; i++) {
+            String number = Integer.toString(i);
+            sendPublish(topic, number + " ".repeat(Math.max(0, size - number.length())), qos, false, 0);
+            if (qos == 2) {
+                finishPublish(qos);
+            }
+        }
+        for (int i = 0; qos == 1 && i < count; i++) {
+            finishPublish(qos);
+        }
+        return this;
+    }
+
+    private void sendPublish(String topic, String payload, int qos, boolean retain, int expirySeconds)
+            throws IOException {
+        PacketWriter body = new PacketWriter().text(topic);
+        if (qos > 0) {
+            body.u16(++packetId);
+        }
+        body.properties(
+                mqtt5,
+                expirySeconds == 0
+                        ? new PacketWriter()
+                        : new PacketWriter().u8(0x02).u32(expirySeconds));
+        send(body.raw(payload.getBytes(StandardCharsets.UTF_8)).packet(0x30 | (qos << 1) | (retain ? 1 : 0)));
+    }
+
+    private void finishPublish(int qos) throws IOException {
+        if (qos == 1) {
+            await(ServerPacket.PUBACK);
+        } else if (qos == 2) {
+            send(PacketWriter.acknowledgement(
+                    ServerPacket.PUBREL, await(ServerPacket.PUBREC).u16()));
+            await(ServerPacket.PUBCOMP);
+        }
+    }
+
+    ScriptClient ping() throws IOException {
+        send(PacketWriter.ping());
+        await(ServerPacket.PINGRESP);
+        return this;
+    }
+
+    /** The next message, which is not acknowledged. */
+    Received receive() throws IOException {
+        awaitMessages(1);
+        return received.remove();
+    }
+
+    /** Reads until this many messages are not taken. */
+    void awaitMessages(int count) throws IOException {
+        while (received.size() < count) {
+            await(ServerPacket.PUBLISH);
+        }
+    }
+
+    /** The next message, which is acknowledged. */
+    Received take() throws IOException {
+        Received message = receive();
+        acknowledge(message);
+        return message;
+    }
+
+    List<String> take(int count) throws IOException {
+        List<String> labels = new ArrayList<>();
+        while (labels.size() < count) {
+            labels.add(take().label());
+        }
+        return labels;
+    }
+
+    void acknowledge(Received message) throws IOException {
+        if (message.qos() > 0) {
+            send(PacketWriter.acknowledgement(
+                    message.qos() == 1 ? ServerPacket.PUBACK : ServerPacket.PUBREC, message.packetId()));
+        }
+    }
+
+    List<String> takeUntilEnd() throws IOException {
+        List<String> labels = new ArrayList<>();
+        for (String label = take().label(); !label.equals(END); label = take().label()) {
+            labels.add(label);
+        }
+        return labels;
+    }
+
+    /** The number of messages that the server has sent before its answer to a ping, and that are not taken. */
+    int waiting() throws IOException {
+        return ping().received.size();
+    }
+
+    /** Ends the connection without DISCONNECT, and returns when the server has seen that. */
+    void drop() throws IOException {
+        socket.shutdownOutput();
+        awaitClose();
+    }
+
+    void disconnect() throws IOException {
+        send(new PacketWriter().packet(0xE0));
+        awaitClose();
+    }
+
+    void disconnect(int sessionExpirySeconds) throws IOException {
+        send(new PacketWriter()
+                .u8(0)
+                .properties(true, new PacketWriter().u8(0x11).u32(sessionExpirySeconds))
+                .packet(0xE0));
+        awaitClose();
+    }
+
+    /** Returns how the server has ended the connection. */
+    String awaitClose() throws IOException {
+        String how = "closed";
+        for (ServerPacket packet = read(); packet != null; packet = read()) {
+            if (packet.type() == ServerPacket.DISCONNECT) {
+                how = "DISCONNECT " + Integer.toHexString(packet.reasonCode());
+            }
+        }
+        return how;
+    }
+
+    private ServerPacket await(int type) throws IOException {
+        while (true) {
+            ServerPacket packet = read();
+            if (packet == null) {
+                throw new EOFException(id + " was closed (expected: " + ServerPacket.name(type) + ")");
+            } else if (packet.type() == ServerPacket.PUBLISH) {
+                received.add(messageOf(packet));
+            } else if (packet.type() == ServerPacket.PUBREL) {
+                send(PacketWriter.acknowledgement(ServerPacket.PUBCOMP, packet.u16()));
+            } else if (packet.type() != type) {
+                throw new IOException(id + " got " + ServerPacket.name(packet.type()) + " "
+                        + HexFormat.of().formatHex(packet.rest()) + " (expected: " + ServerPacket.name(type) + ")");
+            }
+            if (packet.type() == type) {
+                return packet;
+            }
+        }
+    }
+
+    private Received messageOf(ServerPacket publish) {
+        int qos = (publish.flags() >> 1) & 3;
+        publish.text();
+        int messageId = qos > 0 ? publish.u16() : 0;
+        Map<Integer, List<String>> all = propertiesOf(publish);
+        byte[] payload = publish.rest();
+        String label = new String(payload, StandardCharsets.UTF_8).stripTrailing()
+                + ((publish.flags() & 8) == 0 ? "" : " DUP");
+        return new Received(label, payload.length, qos, messageId, all);
+    }
+
+    private Map<Integer, List<String>> propertiesOf(ServerPacket packet) {
+        return mqtt5 ? packet.properties() : Map.of();
+    }
+
+    /** Returns null at the end of the stream. */
+    private @Nullable ServerPacket read() throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int first = in.read();
+        if (first < 0) {
+            return null;
+        }
+        int length = 0;
+        for (int shift = 0, digit = 0x80; digit >= 0x80; shift += 7) {
+            digit = in.readUnsignedByte();
+            length |= (digit & 0x7F) << shift;
+        }
+        byte[] body = new byte[length];
+        in.readFully(body);
+        return new ServerPacket(first >> 4, first & 0x0F, ByteBuffer.wrap(body));
+    }
+
+    private void send(byte[] packet) throws IOException {
+        socket.getOutputStream().write(packet);
+    }
+
+    void close() throws IOException {
+        socket.close();
+    }
+}
