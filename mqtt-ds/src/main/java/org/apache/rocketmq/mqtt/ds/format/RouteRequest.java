@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
-import org.apache.rocketmq.mqtt.common.port.internal.RouteCopy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the other gateways to add a message to the light queues that its gateway did not know: see ADR 039. It is stored
+ * Asks the other gateways to add a message to the light queues that its gateway did not know: see ADR 036. It is stored
  * as the message with two more properties, and without the {@link GatewayMark}, since readers of topics skip marked ones.
  *
  * @param run see {@link RouteCopy#run}

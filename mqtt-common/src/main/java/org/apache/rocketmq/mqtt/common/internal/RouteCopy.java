@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.common.port.internal;
+package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link RouteTable} that is a copy of the routes in the metadata, and so can be behind. See ADR 039. Safe for any
+ * A {@link RouteTable} that is a copy of the routes in the metadata, and so can be behind. See ADR 036. Safe for any
  * thread.
  */
 public interface RouteCopy {
