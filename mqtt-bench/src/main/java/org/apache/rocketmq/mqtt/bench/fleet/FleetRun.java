@@ -15,6 +15,7 @@ import org.apache.rocketmq.mqtt.bench.servers.FleetServers;
 
 /** The phases of one run: connect, work with a roll-out, and drain. Belongs to the thread of the scenario. */
 final class FleetRun {
+    private static final String WORK = "work";
     private static final int SAMPLE_SECONDS = 10;
 
     /** In a shorter run, the roll-out and the first messages of many devices are in the second half. */
@@ -58,9 +59,9 @@ final class FleetRun {
         double length = options.number("minutes") * 60.0;
         Duration ofServers = servers.processorTime();
         Duration own = ownProcessorTime();
-        runUntil("work", begin + length / 6);
+        runUntil(WORK, begin + length / 6);
         fleet.rollOut();
-        runUntil("work", begin + length);
+        runUntil(WORK, begin + length);
         report.put(
                 "cpu_percent_of_one_core",
                 "servers",
@@ -133,7 +134,7 @@ final class FleetRun {
             nextSample = now + SAMPLE_SECONDS;
             int findings = checks.history().findings().values().stream().reduce(0, Integer::sum);
             System.err.println(Math.round(now) + " s " + phase + " " + fleet.status() + " findings=" + findings
-                    + timeline.sample());
+                    + timeline.sample(phase.equals(WORK)));
             Files.writeString(out.resolve("fleet.svg"), timeline.svg());
         }
         Pacer.sleep(1);

@@ -34,14 +34,17 @@ final class Timeline {
         return (System.nanoTime() - beginNanos) / 1e9;
     }
 
-    /** @return the new values, for people */
-    String sample() {
+    /**
+     * @param steady false while all devices connect, when the pause of a full collection could overload a gateway
+     * @return the new values, for people
+     */
+    String sample(boolean steady) {
         boolean rollingOut = times.isDuringRollout(System.nanoTime());
         if (rollingOut) {
             rollout.add(seconds());
         }
         // A full collection stops the gateway, which would count as latency of the roll-out.
-        boolean collect = !rollingOut && seconds() >= nextCollection;
+        boolean collect = steady && !rollingOut && seconds() >= nextCollection;
         if (collect) {
             nextCollection = seconds() + COLLECTION_SECONDS;
         }
