@@ -72,7 +72,7 @@ final class RocketMqKeys {
             .describe(
                     "Budget for all messages on their way to clients, raised to 32 MB if it is less; 0: one eighth of the heap.");
     static final Key<Long> PENDING_MEMORY = STORAGE.key("pendingMemoryBytes", "0", Syntax.bytes(1 << 16))
-            .describe("Memory for messages that are on their way to a broker; 0: one eighth of the heap.");
+            .describe("Memory for messages that are on their way to a broker; 0: a quarter of the heap.");
 
     static final KeyGroup TLS = new KeyGroup(SERVICE, "TLS to RocketMQ");
     static final Key<Boolean> TLS_ENABLED = TLS.key("rocketmqTls", "false", Syntax.flag())

@@ -312,7 +312,7 @@ public record Settings(
                 checked.get(RocketMqKeys.STORE_TIMEOUT),
                 checked.get(RocketMqKeys.PULL_HOLD),
                 orEighthOfHeap(checked.get(RocketMqKeys.WINDOW_MEMORY)),
-                orEighthOfHeap(checked.get(RocketMqKeys.PENDING_MEMORY)),
+                pendingMemory(checked.get(RocketMqKeys.PENDING_MEMORY)),
                 checked.get(ClusterKeys.SWEEP_INTERVAL),
                 checked.get(RocketMqKeys.REFRESH_INTERVAL),
                 checked.get(RocketMqKeys.WAIT_FOR_SLAVE),
@@ -398,6 +398,11 @@ public record Settings(
                         checked.get(LimitKeys.FAILURES),
                         checked.get(LimitKeys.FAILURE_WINDOW),
                         checked.get(LimitKeys.FAILURE_BAN)));
+    }
+
+    /** Above the limit that slows publishers, since each can add one large message before it is slowed. */
+    private static long pendingMemory(long bytes) {
+        return bytes > 0 ? bytes : Runtime.getRuntime().maxMemory() / 4;
     }
 
     private static long orEighthOfHeap(long bytes) {

@@ -53,14 +53,14 @@ final class BadFramesTest extends WireTestBase {
     void closesTheOldestConnectionWhenIncompleteMessagesNeedTooMuchMemory() {
         restartWith(s -> {
             s.maxPacketSize = 50_000;
-            s.eventLoops = 1_000_000; // leaves each loop the minimum of four messages
+            s.eventLoops = 1_000_000; // leaves each loop the minimum of two messages
         });
-        List<WireClient> clients = Stream.generate(gateway::connect).limit(5).toList();
+        List<WireClient> clients = Stream.generate(gateway::connect).limit(3).toList();
 
         clients.forEach(each -> each.send(publishMethod(1), header(1, 45_001), body(1, "x".repeat(45_000))));
 
         assertThat(clients.get(0).expect("connection.close 506").isOpen()).isFalse();
-        clients.subList(1, 5).forEach(each -> each.send(body(1, "x")).expect("basic.ack 1"));
+        clients.subList(1, 3).forEach(each -> each.send(body(1, "x")).expect("basic.ack 1"));
     }
 
     @Test
