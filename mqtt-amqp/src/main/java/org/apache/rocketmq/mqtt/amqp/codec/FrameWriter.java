@@ -72,7 +72,22 @@ public final class FrameWriter {
         added();
     }
 
+    /** Whether the socket is idle because a large message waits for memory or for a broker. */
+    public boolean isDelayed() {
+        return output != null && output.isDelayed();
+    }
+
     public void sendHeartbeat() {
+        if (output != null && output.isDelayed()) {
+            output.writeBetweenPieces(socket.alloc()
+                    .ioBuffer(FrameDecoder.FRAME_OVERHEAD)
+                    .writeByte(AMQP.FRAME_HEARTBEAT)
+                    .writeShort(0)
+                    .writeInt(0)
+                    .writeByte(AMQP.FRAME_END));
+            hasWritten = true;
+            return;
+        }
         frames.beginFrame(AMQP.FRAME_HEARTBEAT, 0);
         frames.endFrame();
         added();

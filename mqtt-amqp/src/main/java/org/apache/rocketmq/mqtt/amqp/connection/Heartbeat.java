@@ -29,7 +29,7 @@ final class Heartbeat {
         }
         millisWithoutRead = decoder.takeActivity() || decoder.isThrottled() ? 0 : millisWithoutRead + TICK_MILLIS;
         millisWithoutWrite = writer.takeActivity() ? TICK_MILLIS : millisWithoutWrite + TICK_MILLIS;
-        if (millisWithoutWrite >= seconds * 500L && writer.isWritable()) {
+        if (millisWithoutWrite >= seconds * 500L && (writer.isWritable() || writer.isDelayed())) {
             writer.sendHeartbeat();
         }
         return millisWithoutRead <= seconds * 2_000L;

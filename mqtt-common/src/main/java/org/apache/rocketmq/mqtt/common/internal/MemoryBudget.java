@@ -22,7 +22,7 @@ public final class MemoryBudget {
     private static final long MIN_LIMIT = 32 << 20;
 
     /** Each use, and the cache, can count on this part of the limit. */
-    private static final int PARTS = 4;
+    private static final int PARTS = 5;
 
     /** The part of the free room that one holder may take. */
     private static final int HOLDERS = 64;
@@ -41,8 +41,10 @@ public final class MemoryBudget {
         SOCKETS,
         /** New messages whose queue offsets are not known yet. */
         ANNOUNCED,
-        /** Topics, properties and small payloads of the messages that sessions and groups keep. */
-        SESSIONS
+        /** Topics, properties and small payloads of the messages that sessions keep. */
+        SESSIONS,
+        /** The same for shared groups and AMQP queues, so that stalled devices do not slow services. */
+        GROUPS
     }
 
     /** A store that counts its own messages in a budget, which the sessions then share. */
@@ -78,7 +80,7 @@ public final class MemoryBudget {
     }
 
     public long used() {
-        return cached.get() + used(Use.SOCKETS) + used(Use.ANNOUNCED) + used(Use.SESSIONS);
+        return cached.get() + used(Use.SOCKETS) + used(Use.ANNOUNCED) + used(Use.SESSIONS) + used(Use.GROUPS);
     }
 
     /** By how many bytes a use may still grow. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class MemoryBudgetTest {
     private static final int MB = 1 << 20;
 
-    private final MemoryBudget budget = new MemoryBudget(4 * MB, new CountingMeters());
+    private final MemoryBudget budget = new MemoryBudget(5 * MB, new CountingMeters());
     private final List<String> evicted = new ArrayList<>();
 
     private MemoryBudget.Entry add(String name, int bytes) {
@@ -30,12 +30,12 @@ final class MemoryBudgetTest {
             read.touch();
             add("stalled", MB);
         }
-        assertThat(evicted).hasSize(18).doesNotContain("read");
-        assertThat(budget.used()).isEqualTo(4 * MB);
+        assertThat(evicted).hasSize(17).doesNotContain("read");
+        assertThat(budget.used()).isEqualTo(5 * MB);
     }
 
     @Test
-    void bytesThatCannotBeEvictedLeaveAQuarterToTheCache() {
+    void bytesThatCannotBeEvictedLeaveAFifthToTheCache() {
         budget.add(Use.SOCKETS, 10 * MB);
         List.of("a", "b", "c").forEach(name -> add(name, MB / 2));
         assertThat(evicted).containsExactly("a");
@@ -52,7 +52,7 @@ final class MemoryBudgetTest {
     @Test
     void keepsOneMessageThatIsLargerThanTheLimit() {
         add("small", 1);
-        MemoryBudget.Entry large = add("large", 5 * MB);
+        MemoryBudget.Entry large = add("large", 6 * MB);
         assertThat(evicted).containsExactly("small");
         large.resize(0);
         assertThat(budget.used()).isZero();

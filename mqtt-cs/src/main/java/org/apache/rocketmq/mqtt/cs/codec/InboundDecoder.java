@@ -252,8 +252,9 @@ public abstract class InboundDecoder extends ChannelInboundHandlerAdapter implem
         boolean awaitsConnAck = inputEnded && !finished && isHeldFor(HoldReason.CONNECTING);
         if (buffer != null && awaitedSize() > IncompletePackets.SMALL) {
             int capacity = channel.alloc().calculateNewCapacity(awaitedSize(), Integer.MAX_VALUE);
-            incompletePackets.uncount(this);
+
             incompletePackets.uploads.add(this, capacity, buffer.readableBytes(), channel.eventLoop());
+            incompletePackets.add(this, isHeldFor(HoldReason.UPLOADS) ? size : 0); // what it has read before its turn
         } else if (size > 0 && (canDecode() || awaitsConnAck)) {
             incompletePackets.add(this, size);
         } else {

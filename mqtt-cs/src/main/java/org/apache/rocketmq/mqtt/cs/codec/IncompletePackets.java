@@ -58,7 +58,7 @@ public final class IncompletePackets {
         uncount(decoder);
     }
 
-    void uncount(InboundDecoder decoder) {
+    private void uncount(InboundDecoder decoder) {
         Integer previous = waiting.isEmpty() ? null : waiting.remove(decoder);
         bytes -= previous == null ? 0 : previous;
     }

@@ -255,7 +255,7 @@ final class InflightWindow {
             // a silent client that has skipped its last message looks like a dead link, but one repeat changes no order
             if (mayRepeat
                     && wait.isRepeatDue()
-                    && (wait.isIgnored() || wait.isSkipped || inflight().size() == 1)) {
+                    && (wait.isIgnored() || wait.isSkipped || (inflight().size() == 1 && wait.repeats == 0))) {
                 repeats.add(wait);
             }
             if (wait.isIgnored()) {

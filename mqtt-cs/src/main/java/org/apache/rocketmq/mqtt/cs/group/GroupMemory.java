@@ -41,7 +41,7 @@ final class GroupMemory {
     }
 
     boolean mayGrow() {
-        return budget.room(Use.SESSIONS) > 0;
+        return budget.room(Use.GROUPS) > 0;
     }
 
     /** @param bytes that a member gets; negative when it answers */

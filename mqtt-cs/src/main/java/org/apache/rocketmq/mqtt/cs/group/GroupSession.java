@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -173,7 +174,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
                         ? outgoing.qos()
                         : outgoing.qos().min(outgoing.message().qos()),
                 (Delivery.Queued) outgoing.source(), // a group subscribes to queues, and to no retained messages
-                loop.delivery().cache().keep(outgoing.message(), outgoing.source()),
+                loop.delivery().cache().keep(outgoing.message(), outgoing.source(), Use.GROUPS),
                 expiresAtMillis,
                 isRedelivered,
                 outgoing.storedAtMillis()));

@@ -30,19 +30,22 @@ public final class CachedMessage {
     private final Message head;
     final Delivery.Source source;
     private final MessageCache cache;
+    private final Use use;
 
     /** Null if the head has the payload. */
     private final @Nullable CachedPayload payload;
 
     private volatile boolean isGone;
-    private boolean isReleased; // guarded by this
+    private volatile boolean isReleased;
 
-    CachedMessage(Message message, Delivery.Source source, @Nullable CachedPayload payload, MessageCache cache) {
+    CachedMessage(
+            Message message, Delivery.Source source, @Nullable CachedPayload payload, MessageCache cache, Use use) {
+        this.use = use;
         this.head = payload == null ? message : with(message, Payload.EMPTY);
         this.source = source;
         this.payload = payload;
         this.cache = cache;
-        cache.budget().add(Use.SESSIONS, head.weight());
+        cache.budget().add(use, head.weight());
     }
 
     private static Message with(Message message, Payload payload) {
@@ -117,23 +120,18 @@ public final class CachedMessage {
     }
 
     private CompletionStage<Void> readOnce(EventExecutor loop) {
+        boolean wasReleased = isReleased;
         return Objects.requireNonNull(payload)
-                .read(() -> cache.reread(source, payloadSize(), loop)
-                        .thenApply(found -> found.filter(this::isSame).map(Message::payload)))
+                .read(() -> cache.reread(source, payloadSize(), loop, () -> wasReleased || !isReleased)
+                        .thenApply(found -> found.map(Message::payload)))
                 .thenAccept(isFound -> isGone = !isFound);
-    }
-
-    /** Holders with other topics may share the payload, so the checksum of a retained message is not enough. */
-    private boolean isSame(Message found) {
-        return found.payload().size() == payloadSize()
-                && (source instanceof Delivery.Queued || found.revision() == head.revision());
     }
 
     /** May be called again. A user that comes late can still read the message. */
     public synchronized void release() {
         if (!isReleased) {
             isReleased = true;
-            cache.budget().add(Use.SESSIONS, -head.weight());
+            cache.budget().add(use, -head.weight());
             if (payload != null) {
                 payload.release();
             }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.runtime.Sha256;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ final class CachedPayload {
 
     // guarded by this
     private int holders = 1;
+    private byte @Nullable [] digest; // from the first eviction on
     private @Nullable CompletableFuture<?> reading;
 
     /** @param onUnused called when the last holder has released the payload */
@@ -29,7 +31,7 @@ final class CachedPayload {
         this.size = payload.size();
         this.budget = budget;
         this.onUnused = onUnused;
-        this.entry = budget.newEntry(this::drop);
+        this.entry = budget.newEntry(this::evict);
         set(payload);
     }
 
@@ -39,6 +41,31 @@ final class CachedPayload {
             entry.resize(size);
         }
         budget.trim();
+    }
+
+    private synchronized void evict() {
+        Payload present = payload;
+        if (present != null && digest == null) {
+            digest = digestOf(present);
+        }
+        drop();
+    }
+
+    private static byte[] digestOf(Payload payload) {
+        return Sha256.digest().digest(payload.bytes());
+    }
+
+    /** Takes the bytes back if they are the evicted ones. Holders of other topics may share them, so a checksum is not enough. */
+    private boolean restore(Payload found) {
+        byte[] expected;
+        synchronized (this) {
+            expected = digest;
+        }
+        boolean isSame = found.size() == size && (expected == null || Arrays.equals(expected, digestOf(found)));
+        if (isSame) {
+            set(found);
+        }
+        return isSame;
     }
 
     private synchronized void drop() {
@@ -53,16 +80,20 @@ final class CachedPayload {
         return payload;
     }
 
-    /** Adds a holder if the payload is in memory and has these bytes. */
+    /** Adds a holder if the payload has these bytes. */
     boolean share(Payload other) {
-        Payload present = get();
-        if (present == null || !Arrays.equals(present.bytes(), other.bytes())) {
-            return false;
-        }
         synchronized (this) {
+            if (holders == 0) {
+                return false;
+            }
             holders++;
         }
-        return true;
+        Payload present = get();
+        boolean isSame = present == null ? restore(other) : Arrays.equals(present.bytes(), other.bytes());
+        if (!isSame) {
+            release();
+        }
+        return isSame;
     }
 
     synchronized void release() {
@@ -86,10 +117,7 @@ final class CachedPayload {
             reading = mine;
         }
         return PortCall.invoke(source)
-                .thenApply(found -> {
-                    found.ifPresent(this::set);
-                    return found.isPresent();
-                })
+                .thenApply(found -> found.isPresent() && restore(found.get()))
                 .whenComplete((isFound, fault) -> {
                     synchronized (this) {
                         reading = null;

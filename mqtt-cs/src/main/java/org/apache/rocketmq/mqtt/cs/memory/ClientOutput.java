@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -210,7 +211,8 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
 
     private boolean awaitsStart(Waiting next, CachedMessage message) {
         next.mayStart = true;
-        CompletionStage<Void> allowed = scheduler.cache.waiting.awaitStart(message.payloadSize(), scheduler.loop);
+        CompletionStage<Void> allowed =
+                scheduler.cache.waiting.awaitStart(message.payloadSize(), scheduler.loop, channel::isActive);
         if (allowed != null) {
             state = State.AWAITS_START;
             allowed.thenRun(() -> PortCall.execute(scheduler.loop, this::resume));
@@ -253,9 +255,19 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
         return bytes == null ? Unpooled.EMPTY_BUFFER : bytes;
     }
 
-    /** Passes on all that waits, however full the socket is. Returns false if a payload is not in memory. */
+    /** Passes on all that waits, however full the socket is. Returns false if the budget has no room for it, or a payload is evicted. */
     public boolean writeAll() {
-        return writeWhile(() -> true);
+        long rest = queue.stream()
+                .mapToLong(each -> each.message == null ? 0 : each.message.payloadSize() - each.sent)
+                .sum();
+        boolean isWritten = rest <= scheduler.cache.budget().room(Use.SOCKETS) && writeWhile(() -> true);
+        proceed();
+        return isWritten;
+    }
+
+    /** Writes bytes before all that wait. Only for a protocol in which each piece ends a frame. */
+    public void writeBetweenPieces(ByteBuf frame) {
+        context().writeAndFlush(frame, channel.voidPromise());
     }
 
     private boolean writeWhile(BooleanSupplier hasRoom) {

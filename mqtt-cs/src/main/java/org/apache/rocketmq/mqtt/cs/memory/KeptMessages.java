@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.memory;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 
@@ -17,7 +18,7 @@ public final class KeptMessages {
     }
 
     public synchronized CachedMessage keep(Message message, Delivery.Queued source) {
-        CachedMessage kept = messages.computeIfAbsent(source, first -> cache.keep(message, source));
+        CachedMessage kept = messages.computeIfAbsent(source, first -> cache.keep(message, source, Use.GROUPS));
         if (isClosed) {
             release(source);
         }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
+import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.internal.RetainedReference;
@@ -69,10 +70,14 @@ public final class MessageCache {
 
     /** The caller must release the result. */
     public CachedMessage keep(Message message, Delivery.Source source) {
+        return keep(message, source, Use.SESSIONS);
+    }
+
+    public CachedMessage keep(Message message, Delivery.Source source, Use use) {
         Payload payload = message.payload();
         boolean stays =
                 payload.size() < MIN_EVICTED || (source instanceof Delivery.Held held && !RetainedReference.is(held));
-        return new CachedMessage(message, source, stays ? null : cache(payload), this);
+        return new CachedMessage(message, source, stays ? null : cache(payload), this, use);
     }
 
     /** Like {@link #keep}, for a message of the retained store. */
@@ -122,9 +127,10 @@ public final class MessageCache {
                         .findFirst());
     }
 
-    CompletionStage<Optional<Message>> reread(Delivery.Source source, int bytes, EventExecutor loop) {
+    CompletionStage<Optional<Message>> reread(
+            Delivery.Source source, int bytes, EventExecutor loop, BooleanSupplier isWanted) {
         rereads.increment();
-        return waiting.awaitReread(bytes, loop)
+        return waiting.awaitReread(bytes, loop, isWanted)
                 .thenCompose(allowed -> read(source))
                 .thenApply(found -> found.map(StoredMessage::message));
     }

@@ -359,7 +359,14 @@ final class GroupDispatcherTest {
             GroupMessage next = message("a");
             next.content().release();
             dispatcher.dispatch(new GroupMessage(
-                    GROUP, next.packetId(), next.qos(), next.source(), cache.keep(large, next.source()), 0, false, 0));
+                    GROUP,
+                    next.packetId(),
+                    next.qos(),
+                    next.source(),
+                    cache.keep(large, next.source(), Use.GROUPS),
+                    0,
+                    false,
+                    0));
         }
         dispatcher.sendToMembers();
     }
@@ -383,7 +390,7 @@ final class GroupDispatcherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void consumersGetOneMessageAtATimeUntilAnotherQueueFreesMemory(boolean isClosed) {
-        cache.budget().add(Use.SESSIONS, cache.budget().room(Use.SESSIONS) - 800); // room for four heads
+        cache.budget().add(Use.GROUPS, cache.budget().room(Use.GROUPS) - 800); // room for four heads
         GroupDispatcher first = queue();
         Member slow = join(first, "slow", 100);
         fill(first);

@@ -56,6 +56,7 @@ final class QueueWindow {
     }
 
     MessageWindow messages() {
+        cached.touch();
         return messages;
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Clients that stop reading, with far more messages than fit into the memory budget. */
-final class SlowClientsTest {
+final class EvictionTest {
     private static final int LIMIT = 1 << 20;
     private static final int LARGE = 100_000;
     private static final int CLIENTS = 24;
@@ -178,10 +178,23 @@ final class SlowClientsTest {
         IntStream.range(0, CLIENTS).forEach(i -> retain("d/" + i, payload(i, LARGE), 1));
         List<TestClient> fleet = stalledFleet("d/N", 1);
         retain("d/0", payload(99, LARGE), 1);
+        retain("d/1", payload(1, LARGE), 1);
         fleet.forEach(TestClient::continueReading);
         passRereads();
         assertThat(fleet.get(0).isOpen()).isFalse();
         assertGot(fleet.get(1), payload(1, LARGE));
+    }
+
+    @Test
+    void anEvictedPayloadIsSharedAgainWhenAnotherClientBringsIt() {
+        retain("firmware", payload(99, LARGE), 1);
+        TestClient first = stalled("first", "firmware", 1);
+        stalledFleet("d/N", 1);
+        IntStream.range(0, CLIENTS).forEach(i -> gateway.store("d/" + i, payload(i, LARGE), 1));
+        stalled("second", "firmware", 1);
+        first.continueReading();
+        assertGot(first, payload(99, LARGE));
+        assertThat(gateway.count("mqtt_memory_rereads")).isZero();
     }
 
     @Test
