@@ -53,8 +53,10 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
 
     private enum State {
         READY,
-        /** Writes, or waits for the scheduler or for the store. */
-        BUSY,
+        /** Writes, or waits for the scheduler. */
+BUSY,
+/** The payload of the first message is read again. */
+REREADING,
         /** The first message waits for memory, and none of its bytes is sent. */
         AWAITS_START,
         CLOSED
@@ -149,9 +151,9 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
         return queue.isEmpty();
     }
 
-    /** Whether the client waits for the gateway, perhaps in the middle of a packet. */
+    /** Whether the client waits for memory or for a store, perhaps in the middle of a packet. */
     public boolean isDelayed() {
-        return state == State.BUSY || state == State.AWAITS_START;
+        return state == State.REREADING || state == State.AWAITS_START;
     }
 
     @Override
@@ -198,7 +200,8 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
         } else if (whole == null && message.isGone()) {
             abort(scheduler.closedInMessage, "the store does not have the rest of its message any more");
         } else if (whole == null) {
-            message.read(scheduler.loop, channel::isActive, this::resume);
+            state = State.REREADING;
+message.read(scheduler.loop, channel::isActive, this::resume);
         } else if (!scheduler.mayWrite()) {
             scheduler.add(this::resume);
         } else {
