@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -39,6 +40,9 @@ public final class QueuePlacement {
     private static final Logger LOG = LoggerFactory.getLogger(QueuePlacement.class);
     private static final int MOST_OWN = 100_000;
 
+    /** A quarter of the reserve for busy filters, if each of these entries creates a queue. */
+    static final int ENTRIES_BEFORE_WAIT = 500;
+
     private final Supplier<LightQueueRoom> room;
     private final Consumer<String> onUse;
     private final BucketUse buckets;
@@ -46,6 +50,7 @@ public final class QueuePlacement {
     private final LongSupplier nanoClock;
     private final Meters.Counter entries;
     private final BusyQueues busy = new BusyQueues();
+    private final AtomicLong entriesWhileScarce = new AtomicLong();
 
     /** Queues that get their entries themselves. Their broker has them, or may create them. */
     private final Set<QueueAddress> ownQueues = ConcurrentHashMap.newKeySet();
@@ -72,9 +77,13 @@ public final class QueuePlacement {
         this.entries = meters.counter("mqtt_store_bucket_entries");
     }
 
-    /** Whether messages with light queues must wait until all gateways read buckets. That happens once in a cluster. */
+    /** Whether messages with light queues must wait until all gateways read buckets. At a low rate, they use the reserve. */
     public boolean mustWait() {
-        return room.get() != LightQueueRoom.AMPLE && !buckets.mayWrite() && buckets.begin();
+        LightQueueRoom now = room.get();
+        return now != LightQueueRoom.AMPLE
+                && !buckets.mayWrite()
+                && buckets.begin()
+                && (now == LightQueueRoom.NONE || entriesWhileScarce.get() >= ENTRIES_BEFORE_WAIT);
     }
 
     /** Whether a message needs no {@link #prepare}. */
@@ -131,6 +140,9 @@ public final class QueuePlacement {
             return;
         }
         List<String> queues = named.indexOf(',') < 0 ? List.of(named) : List.of(named.split(",", -1));
+        if (!buckets.mayWrite() && room.get() != LightQueueRoom.AMPLE) {
+            entriesWhileScarce.addAndGet(queues.size());
+        }
         LightQueueRoom now = buckets.mayWrite() ? room.get() : LightQueueRoom.AMPLE;
         for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
             onUse.accept(indexed);

@@ -83,6 +83,10 @@ final class QueuePlacementTest {
     @Test
     void waitsUntilNoReaderCanStillThinkThatBucketsAreUnused() {
         BucketUse reader = gateway();
+        for (int i = 0; i < QueuePlacement.ENTRIES_BEFORE_WAIT; i++) {
+            assertThat(placement.mustWait()).isFalse();
+            assertThat(indexed(QUIET)).isEqualTo(QUIET);
+        }
         assertThat(placement.mustWait()).isTrue();
         assertThat(indexed(QUIET)).isEqualTo(QUIET);
         assertThat(reader.isUnused()).isTrue();
@@ -163,7 +167,7 @@ final class QueuePlacementTest {
     }
 
     private void begin() {
-        assertThat(placement.mustWait()).isTrue();
+        assertThat(placement.mustWait()).isEqualTo(room == LightQueueRoom.NONE);
         delayed.run();
     }
 
