@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** The configuration of the Raft library: elections, log, memory, snapshots and TLS. */
 public final class RaftSetup {
 
-    /** A log file is deleted as a whole, after a snapshot covers it. */
-    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("8MB");
+    /** A log file is deleted as a whole. The library keeps the last ones in the heap, at three times their size. */
+    private static final SizeInBytes SEGMENT_SIZE = SizeInBytes.valueOf("1MB");
 
     private static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("8MB");
 
