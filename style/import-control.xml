@@ -25,6 +25,10 @@
     <allow pkg="org.apache.rocketmq.mqtt.cs"/>
     <allow pkg="io.netty"/>
 
+    <subpackage name="memory">
+      <allow pkg="com.github.benmanes.caffeine.cache"/>
+    </subpackage>
+
     <!-- Bans and rates by address and client. -->
     <subpackage name="guard">
       <allow pkg="com.sun.management"/>

@@ -18,10 +18,9 @@ import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 public final class RetainedReference {
     private RetainedReference() {}
 
-    public static Delivery.Held to(Message retained) {
-        Payload print = Payload.of(ByteBuffer.allocate(Long.BYTES)
-                .putLong(fingerprint(retained.payload()))
-                .array());
+    public static Delivery.Held to(Message retained, long fingerprint) {
+        Payload print =
+                Payload.of(ByteBuffer.allocate(Long.BYTES).putLong(fingerprint).array());
         return new Delivery.Held(new Message(retained.topic(), Payload.EMPTY, retained.qos(), true, null)
                 .with(new PublishProperties(false, 0, null, null, print, List.of(), false, null)));
     }
@@ -30,8 +29,8 @@ public final class RetainedReference {
         return held.message().payload().isEmpty() && held.message().properties().correlationData() != null;
     }
 
-    public static boolean refersTo(Delivery.Held reference, Message retained) {
-        return fingerprintIn(reference) == fingerprint(retained.payload());
+    public static boolean refersTo(Delivery.Held reference, long fingerprint) {
+        return fingerprintIn(reference) == fingerprint;
     }
 
     /** Also for a message that is no reference. */

@@ -211,6 +211,9 @@ final class Cursor {
     private void passInQueue(StoredMessage message) {
         startPosition = 0;
         pass(message.commitLogOffset(), hasFurtherParts);
+        if (slice != null && offset >= slice.end()) {
+            dropSlice(); // a slow client would keep it beside the shared payload
+        }
     }
 
     private void pass(long position, boolean staysInEntry) {

@@ -54,9 +54,9 @@ public final class ClientOutput extends ChannelOutboundHandlerAdapter {
     private enum State {
         READY,
         /** Writes, or waits for the scheduler. */
-BUSY,
-/** The payload of the first message is read again. */
-REREADING,
+        BUSY,
+        /** The payload of the first message is read again. */
+        REREADING,
         /** The first message waits for memory, and none of its bytes is sent. */
         AWAITS_START,
         CLOSED
@@ -201,7 +201,7 @@ REREADING,
             abort(scheduler.closedInMessage, "the store does not have the rest of its message any more");
         } else if (whole == null) {
             state = State.REREADING;
-message.read(scheduler.loop, channel::isActive, this::resume);
+            message.read(scheduler.loop, channel::isActive, this::resume);
         } else if (!scheduler.mayWrite()) {
             scheduler.add(this::resume);
         } else {

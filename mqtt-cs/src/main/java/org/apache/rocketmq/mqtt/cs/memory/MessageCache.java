@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.memory;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,10 @@ public final class MessageCache {
     /** The large payloads that have holders, by their fingerprints. */
     private final Map<Long, CachedPayload> shared = new ConcurrentHashMap<>();
 
+    /** By identity: thousands of clients bring the same payload, and each checksum would delay the event loop. */
+    private final Cache<Payload, Long> fingerprints =
+            Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
+
     /**
      * @param queues their budget is used, if they have one
      * @param mayStoreReferences whether all gateways understand a {@link RetainedReference}
@@ -54,18 +60,13 @@ public final class MessageCache {
                 : MemoryBudget.ofGateway(Runtime.getRuntime().maxMemory() / 8, meters);
         this.queues = queues;
         this.replays = replays;
-        this.retained = new SharedRetainedReads(retained);
+        this.retained = retained;
         this.rereads = meters.counter("mqtt_memory_rereads");
         meters.gauge("mqtt_memory_waiting", waiting::size);
     }
 
     public MemoryBudget budget() {
         return budget;
-    }
-
-    /** The store, with one read for the clients that ask the same. */
-    public RetainedStore retained() {
-        return retained;
     }
 
     /** The caller must release the result. */
@@ -84,7 +85,9 @@ public final class MessageCache {
     public CachedMessage keepRetained(Message message) {
         return keep(
                 message,
-                message.payload().size() < MIN_EVICTED ? new Delivery.Held(message) : RetainedReference.to(message));
+                message.payload().size() < MIN_EVICTED
+                        ? new Delivery.Held(message)
+                        : RetainedReference.to(message, fingerprint(message.payload())));
     }
 
     /** What a session keeps of a {@linkplain #keepRetained retained message} until it is acknowledged. */
@@ -94,11 +97,17 @@ public final class MessageCache {
                 : new Delivery.Held(whole);
     }
 
+    private long fingerprint(Payload payload) {
+        return payload.size() < RereadQueue.MIN_BYTES
+                ? RetainedReference.fingerprint(payload)
+                : fingerprints.get(payload, RetainedReference::fingerprint);
+    }
+
     private CachedPayload cache(Payload payload) {
         if (payload.size() < MemoryBudget.MIN_ALLOWANCE) {
             return new CachedPayload(payload, budget, unused -> {});
         }
-        long key = RetainedReference.fingerprint(payload);
+        long key = fingerprint(payload);
         CachedPayload known = shared.get(key);
         if (known != null && known.share(payload)) {
             return known;
@@ -123,7 +132,7 @@ public final class MessageCache {
     private CompletionStage<Optional<Message>> readRetained(Delivery.Held reference) {
         return retained.find(new TopicFilter(reference.message().topic().value()), null, 1)
                 .thenApply(page -> page.messages().stream()
-                        .filter(each -> RetainedReference.refersTo(reference, each))
+                        .filter(each -> RetainedReference.refersTo(reference, fingerprint(each.payload())))
                         .findFirst());
     }
 

@@ -81,7 +81,7 @@ final class SubscribeFlow {
         this.onFinished = onFinished;
         this.settings = node.settings();
         this.meters = node.meters();
-        this.retained = node.cache().retained();
+        this.retained = node.ports().retained();
     }
 
     /** Whether a SUBSCRIBE is not finished. */

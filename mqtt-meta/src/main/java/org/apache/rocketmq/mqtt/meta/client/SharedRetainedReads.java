@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.apache.rocketmq.mqtt.cs.memory;
+package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,11 +8,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
-import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,14 +21,21 @@ import org.jspecify.annotations.Nullable;
  * all that was put before the call, so callers that find one running share the next. Guarded by this.
  */
 final class SharedRetainedReads implements RetainedStore {
+    /** Each read copies its page several times, so callers gather for a moment after a large one. */
+    private static final int LARGE_BYTES = 256 << 10;
+
+    private static final long GATHER_MILLIS = 250;
+
     private final RetainedStore store;
+    private final BiConsumer<Long, Runnable> timer;
 
     /** For each running read, the callers of the next one. */
     private final Map<Query, List<CompletableFuture<Page>>> running = new HashMap<>();
 
     private record Query(TopicFilter filter, @Nullable TopicName after, int maxBytes) {}
 
-    SharedRetainedReads(RetainedStore store) {
+    SharedRetainedReads(RetainedStore store, BiConsumer<Long, Runnable> timer) {
+        this.timer = timer;
         this.store = store;
     }
 
@@ -38,7 +46,8 @@ final class SharedRetainedReads implements RetainedStore {
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
-        Query query = new Query(filter, after, Integer.highestOneBit(maxBytes)); // similar limits become equal
+        Query query =
+                new Query(filter, after, filter.hasWildcard() ? maxBytes : LARGE_BYTES); // a topic has one message
         CompletableFuture<Page> page = new CompletableFuture<>();
         synchronized (this) {
             List<CompletableFuture<Page>> next = running.putIfAbsent(query, new ArrayList<>(0));
@@ -52,15 +61,26 @@ final class SharedRetainedReads implements RetainedStore {
     }
 
     private void read(Query query, List<CompletableFuture<Page>> callers) {
-        CompletionStage<?> unused = PortCall.invoke(() -> store.find(query.filter, query.after, query.maxBytes))
+        CompletionStage<?> unused = Stages.start(
+                        () -> store.find(query.filter, query.after, query.maxBytes), Runnable::run)
                 .whenComplete((page, fault) -> {
-                    List<CompletableFuture<Page>> next = takeNext(query);
+                    if (fault == null
+                            && page.messages().stream()
+                                    .anyMatch(each -> each.payload().size() >= LARGE_BYTES)) {
+                        timer.accept(GATHER_MILLIS, () -> readNext(query));
+                    } else {
+                        readNext(query);
+                    }
                     callers.forEach(
                             fault == null ? each -> each.complete(page) : each -> each.completeExceptionally(fault));
-                    if (!next.isEmpty()) {
-                        read(query, next);
-                    }
                 });
+    }
+
+    private void readNext(Query query) {
+        List<CompletableFuture<Page>> next = takeNext(query);
+        if (!next.isEmpty()) {
+            read(query, next);
+        }
     }
 
     private synchronized List<CompletableFuture<Page>> takeNext(Query query) {
