@@ -62,6 +62,32 @@ final class MissingTopicsTest {
     }
 
     @Test
+    void findsARepeatedMessageInTheDefaultTopicAndInItsOwn_MQTT_4_3_3_2() throws Exception {
+        String first = "t" + UUID.randomUUID().toString().replace("-", "");
+        try (TestGateways creating = new TestGateways();
+                TestGateways others = new TestGateways(
+                        settings -> settings.withoutTopicCreation().refreshInterval(Duration.ofMinutes(5)))) {
+            TestGateways.Gateway withTopic = creating.start("with");
+            TestGateways.Gateway without = others.start("without");
+
+            storeOnce(without, first + "/1", false);
+            storeOnce(withTopic, first + "/1", true);
+            storeOnce(withTopic, first + "/2", false);
+            storeOnce(without, first + "/2", true);
+
+            assertThat(withTopic.meters.count("mqtt_store_searches_found")).isOne();
+            assertThat(without.meters.count("mqtt_store_searches_found")).isOne();
+        }
+    }
+
+    private static void storeOnce(TestGateways.Gateway gateway, String topic, boolean isRepeated) {
+        assertThat(gateway.server
+                        .store()
+                        .appendOnce(DeviceMessage.of(topic, "once", Qos.EXACTLY_ONCE), topic, isRepeated))
+                .succeedsWithin(20, SECONDS);
+    }
+
+    @Test
     void deliversInOrderFromTheDefaultTopicAndThenFromACreatedTopic() throws Exception {
         String first = "t" + UUID.randomUUID().toString().replace("-", "");
         try (Subscriber subscriber = Subscriber.to(first + "/+", ROUTES, server)) {

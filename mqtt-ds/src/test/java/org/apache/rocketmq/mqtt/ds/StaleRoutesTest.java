@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
@@ -120,6 +122,40 @@ final class StaleRoutesTest {
         current.member.leaseIsSure(true);
 
         expect(late, List.of("acknowledged"));
+    }
+
+    @Test
+    void repeatedMessageGetsTheRequestThatItsFirstGatewayDidNotStore_MQTT_4_3_3_2() throws Exception {
+        Gateway stale = gateways.startWithLag("stale");
+        Subscriber old = kept(current.subscribe(first + "/#"));
+        cutOff(stale);
+        Subscriber late = subscribeUnnoticed(first + "/+");
+        var message = DeviceMessage.of(first + "/a", "once", Qos.EXACTLY_ONCE);
+        BooleanSupplier untilTheRequest = () -> stale.meters.count("mqtt_store_route_requests") == 0;
+        assertThat(stale.server.store().appendOnce(message, first, false, untilTheRequest))
+                .failsWithin(PATIENCE);
+
+        done(current.server.store().appendOnce(message, first, true));
+        done(current.server.store().appendOnce(message, first, true));
+        done(publish(stale, "/a", "last"));
+
+        expect(late, List.of("once", "last"));
+        expect(old, List.of("once", "last"));
+    }
+
+    @Test
+    void messageThatHasWaitedForRoutesCountsOnceAsPending() {
+        current.lag.hasAllFilters = false;
+        var message = DeviceMessage.of(first + "/a", "x".repeat(100_000), Qos.EXACTLY_ONCE);
+        AtomicLong whileSent = new AtomicLong();
+
+        done(current.server.store().appendOnce(message, first, false, () -> {
+            whileSent.set(current.meters.gauge("mqtt_store_pending_bytes"));
+            return true;
+        }));
+
+        assertThat(whileSent).hasValueBetween(100_000, 110_000);
+        assertThat(current.meters.gauge("mqtt_store_pending_bytes")).isZero();
     }
 
     @Test

@@ -179,8 +179,9 @@ public final class BackendReader implements RouteListener, AutoCloseable {
 
     private void onTopics(Set<String> topics) {
         levels.onTopics(topics);
-        if (!topics.equals(listed)) {
-            listed = topics;
+        Set<String> known = context.cluster().routes().listed(); // a deleted topic leaves it later than the answer
+        if (!topics.equals(listed) || !known.equals(listed)) {
+            listed = known;
             shards.forEach(shard -> shard.ifAssigned(ShardReader::discoverTopics));
         }
         context.owner().execute(this::moveNewTopicStart); // after the tasks for the topics that were found

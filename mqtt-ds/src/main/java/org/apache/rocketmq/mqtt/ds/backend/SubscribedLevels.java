@@ -28,6 +28,12 @@ final class SubscribedLevels {
 
     private static final long PAUSE_WHILE_MISSING_MILLIS = 1_000;
 
+    /** Then a level is likely to stay without a topic. Name servers of RocketMQ 5 log a warning for each list. */
+    static final long GIVEN_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** More levels without a topic, at once or in a row, are serial numbers or reply IDs. */
+    static final int MOST_EXPECTED = 20;
+
     /** Called with the lock held. */
     interface Listener {
         /** @param isLate whether subscribers may have waited for the topic, so that they need its earlier messages */
@@ -64,7 +70,8 @@ final class SubscribedLevels {
     private final Map<String, Demand> demands = new ConcurrentHashMap<>(); // also read without the lock
     private final LongObjectHashMap<Integer> missing = new LongObjectHashMap<>(); // filters by the hash of their level
     private final Map<String, Fresh> fresh = new ConcurrentHashMap<>(); // also read without the lock
-    private long expectedUntilNanos;
+    private long newestSinceNanos;
+    private long newInARow;
     private boolean started;
 
     /** @param exists asks the brokers for a topic; never fails */
@@ -77,7 +84,7 @@ final class SubscribedLevels {
         this.exists = exists;
         this.listener = listener;
         this.nanos = nanos;
-        this.expectedUntilNanos = nanos.getAsLong();
+        this.newestSinceNanos = nanos.getAsLong() - GIVEN_UP_NANOS;
     }
 
     /** All stored filters have been added. */
@@ -102,7 +109,7 @@ final class SubscribedLevels {
         if (filters != null) {
             missing.put(hash, Integer.valueOf(filters + 1));
         } else if (level.equals(AgreedStartPoints.ALL)) {
-            expectedUntilNanos = nanos.getAsLong() + EXPECTED_NANOS;
+            expectTopic();
             report(level, 1, false);
         } else if (isListed.test(level)) {
             report(level, 1, !started);
@@ -110,9 +117,15 @@ final class SubscribedLevels {
             missing.put(hash, Integer.valueOf(1));
             if (started) {
                 fresh.put(level, new Fresh(nanos.getAsLong()));
-                expectedUntilNanos = nanos.getAsLong() + EXPECTED_NANOS;
+                expectTopic();
             }
         }
+    }
+
+    private void expectTopic() {
+        long now = nanos.getAsLong();
+        newInARow = now - newestSinceNanos < GIVEN_UP_NANOS ? newInARow + 1 : 1;
+        newestSinceNanos = now;
     }
 
     synchronized void remove(String level) {
@@ -189,12 +202,17 @@ final class SubscribedLevels {
     synchronized long tick() {
         long now = nanos.getAsLong();
         fresh.values().removeIf(entry -> entry.check == null && now - entry.sinceNanos >= FRESH_NANOS);
-        return now - expectedUntilNanos < 0 ? 0 : missing.isEmpty() ? Long.MAX_VALUE : PAUSE_WHILE_MISSING_MILLIS;
+        long waited = now - newestSinceNanos;
+        if (waited >= GIVEN_UP_NANOS || Math.max(newInARow, missing.size()) > MOST_EXPECTED) {
+            return Long.MAX_VALUE;
+        }
+        return waited < EXPECTED_NANOS ? 0 : missing.isEmpty() ? Long.MAX_VALUE : PAUSE_WHILE_MISSING_MILLIS;
     }
 
     private void found(String topic, boolean isLate) {
         Integer filters = missing.remove(hashOf(topic));
         if (filters != null) {
+            newInARow = 0;
             report(topic, filters, isLate);
         }
     }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -43,7 +44,9 @@ public final class TopicRoutes {
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet(); // unusable topics, logged already
 
-    private volatile @Nullable Set<String> listed;
+    private volatile @Nullable Set<String> listed; // changed with the lock of this
+
+    private final AtomicBoolean confirming = new AtomicBoolean();
 
     TopicRoutes(NameServerCalls nameServer, BrokerTable brokers, ClusterChoice choice, BrokerAdmin admin) {
         this.nameServer = nameServer;
@@ -67,19 +70,71 @@ public final class TopicRoutes {
                     Set<String> others = new HashSet<>(topics);
                     others.removeAll(choice.ownTopics());
                     if (!others.isEmpty()) { // a name server that has just started knows none
-                        listed = Set.copyOf(others);
+                        removeIfGone(addListed(others));
                     }
                     return others;
                 });
     }
 
-    /** The last result of {@link #topics}; empty if there is none. */
+    /** Returns the known topics that this list lacks. */
+    private synchronized List<String> addListed(Set<String> latest) {
+        List<String> lacking =
+                listed().stream().filter(topic -> !latest.contains(topic)).toList();
+        Set<String> all = new HashSet<>(latest);
+        all.addAll(lacking);
+        listed = Set.copyOf(all);
+        return lacking;
+    }
+
+    /** A restarted name server lacks the topics of some brokers. One topic that exists shows that, and ends the check. */
+    private void removeIfGone(List<String> lacking) {
+        if (lacking.isEmpty() || !confirming.compareAndSet(false, true)) {
+            return;
+        }
+        Set<String> gone = new HashSet<>();
+        CompletionStage<Boolean> allGone = CompletableFuture.completedStage(true);
+        for (String topic : lacking) {
+            allGone = allGone.thenCompose(soFar -> soFar
+                    ? isGone(topic).thenApply(isGone -> isGone && gone.add(topic))
+                    : CompletableFuture.completedStage(false));
+        }
+        allGone.whenComplete((done, fault) -> {
+            if (fault != null) {
+                LOG.debug("topics that the name server lacks stay listed: {}", fault.toString());
+            }
+            removeListed(gone);
+            confirming.set(false);
+        });
+    }
+
+    private synchronized void removeListed(Set<String> gone) {
+        Set<String> rest = new HashSet<>(listed());
+        rest.removeAll(gone);
+        listed = Set.copyOf(rest);
+    }
+
+    /** Whether each broker says that it lacks the topic. False while one is away. */
+    public CompletionStage<Boolean> isGone(String topic) {
+        List<Broker> possible = brokers.all().stream()
+                .filter(broker -> broker.hasMaster() || broker.isMissing())
+                .toList();
+        if (possible.isEmpty() || !possible.stream().allMatch(Broker::answers)) {
+            return CompletableFuture.completedStage(false);
+        }
+        CompletionStage<Boolean> gone = CompletableFuture.completedStage(true);
+        for (Broker broker : possible) {
+            gone = gone.thenCombine(admin.hasTopic(broker, topic), (soFar, has) -> soFar && !has);
+        }
+        return gone;
+    }
+
+    /** The results of {@link #topics}, without the topics that {@linkplain #isGone are gone}. */
     public Set<String> listed() {
         Set<String> last = listed;
         return last == null ? Set.of() : last;
     }
 
-    /** False if the last result of {@link #topics} lacks the topic. Some name servers do not list their topics. */
+    /** False if the topic is not {@link #listed}. True without a list: some name servers do not list their topics. */
     public boolean mayExist(String topic) {
         Set<String> last = listed;
         return last == null || last.contains(topic);

@@ -42,21 +42,26 @@ final class CreationQueue {
     private final Bookmarks bookmarks;
     private final TopicRules rules;
     private final Predicate<String> exists;
+    private final Function<String, CompletionStage<Boolean>> isDeleted;
     private final Function<String, CompletionStage<?>> create;
     private final LongSupplier nanos;
     private final Map<String, Request> waiting = new ConcurrentHashMap<>();
     private final AtomicBoolean running = new AtomicBoolean();
+    private final AtomicBoolean newRoom = new AtomicBoolean();
     private volatile TopicClaims claims;
 
+    /** @param isDeleted asks the brokers, since {@code exists} does not know the newest topics of other gateways */
     CreationQueue(
             Bookmarks bookmarks,
             TopicRules rules,
             Predicate<String> exists,
+            Function<String, CompletionStage<Boolean>> isDeleted,
             Function<String, CompletionStage<?>> create,
             LongSupplier nanos) {
         this.bookmarks = bookmarks;
         this.rules = rules;
         this.exists = exists;
+        this.isDeleted = isDeleted;
         this.create = create;
         this.nanos = nanos;
         this.claims = new TopicClaims(Map.of(), rules.maxNumbered(), exists);
@@ -81,7 +86,34 @@ final class CreationQueue {
     /** Counts the topics again, since an administrator may have deleted some. */
     void refresh() {
         if (running.compareAndSet(false, true)) {
-            endRoundAfter(load().thenAccept(loaded -> claims = loaded));
+            endRoundAfter(load().thenCompose(this::releaseDeleted));
+        }
+    }
+
+    /** Whether any gateway has released names since the last call. */
+    boolean hasNewRoom() {
+        return newRoom.getAndSet(false);
+    }
+
+    private CompletionStage<Void> releaseDeleted(TopicClaims loaded) {
+        update(loaded);
+        List<String> deleted = new ArrayList<>();
+        CompletionStage<?> asked = CompletableFuture.completedStage(null);
+        for (String topic : loaded.created()) {
+            asked = asked.thenCompose(done -> isDeleted.apply(topic)).thenApply(isGone -> isGone && deleted.add(topic));
+        }
+        return asked.thenCompose(done -> deleted.isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : inTime(bookmarks.saveIf(loaded.revision(), loaded.release(deleted)))
+                        .thenCompose(saved -> load())
+                        .thenAccept(this::update));
+    }
+
+    private void update(TopicClaims latest) {
+        boolean hasReleased = !latest.hasAllOf(claims);
+        claims = latest;
+        if (hasReleased) {
+            newRoom.set(true);
         }
     }
 
@@ -117,7 +149,7 @@ final class CreationQueue {
     }
 
     private List<String> apply(TopicClaims before, TopicClaims.Decision decision) {
-        claims = before.after(decision);
+        update(before.after(decision));
         return decision.granted();
     }
 

@@ -16,7 +16,8 @@ import org.apache.rocketmq.mqtt.ds.broker.CreatedTopics;
 /**
  * The names for which gateways may create topics, as the metadata had them at one revision. A gateway claims a name
  * before it creates the topic, so the limits hold for all gateways together, also if a broker answers late. A group with
- * too many names is closed until its limit is raised: its devices do not move to other topics later. Immutable.
+ * too many names is closed until its limit is raised or one of its topics is deleted: its devices do not move to other
+ * topics by themselves. Immutable.
  */
 final class TopicClaims {
 
@@ -114,6 +115,28 @@ final class TopicClaims {
             }
         });
         return wanted;
+    }
+
+    List<String> created() {
+        return claimed.stream()
+                .filter(topic -> stored.containsKey(CreatedTopics.PREFIX + topic))
+                .toList();
+    }
+
+    /** The changes of the bookmarks that forget deleted topics and open their groups. */
+    Map<String, Long> release(Collection<String> deleted) {
+        Map<String, Long> changes = new HashMap<>();
+        for (String topic : deleted) {
+            changes.put(CLAIM + topic, -1L);
+            changes.put(CreatedTopics.PREFIX + topic, -1L);
+            groupsOf(topic).forEach(group -> changes.put(CLOSED + group.key(), -1L));
+        }
+        changes.put(REVISION, stored.getOrDefault(REVISION, 0L) + 1);
+        return changes;
+    }
+
+    boolean hasAllOf(TopicClaims earlier) {
+        return claimed.containsAll(earlier.claimed);
     }
 
     /** The condition under which a decision may be stored. */

@@ -59,6 +59,7 @@ public final class TopicDirectory {
     private final Map<String, CompletableFuture<TopicQueues>> resolving = new ConcurrentHashMap<>();
     private final Set<String> missing = ConcurrentHashMap.newKeySet(); // stored in the default topic instead
     private final Set<String> postponed = ConcurrentHashMap.newKeySet(); // the same, until the next refresh
+    private final Set<String> requested = ConcurrentHashMap.newKeySet(); // waiting or claimed, and not yet in use
     private final Set<String> rechecked = ConcurrentHashMap.newKeySet(); // with a look-up in progress
 
     /** With the default limits. */
@@ -89,6 +90,9 @@ public final class TopicDirectory {
                 cluster.createdTopics().bookmarks(),
                 rules,
                 topic -> topics.containsKey(topic) || cluster.routes().mayExist(topic),
+                topic -> cluster.routes().mayExist(topic)
+                        ? CompletableFuture.completedStage(false)
+                        : cluster.routes().isGone(topic),
                 this::findOrCreate,
                 System::nanoTime);
         this.refused = meters.counter("mqtt_topics_refused");
@@ -195,12 +199,44 @@ public final class TopicDirectory {
                 .whenComplete((queues, fault) -> {
                     resolving.remove(topic);
                     if (fault == null) {
+                        requested.remove(topic);
                         fresh.complete(queues);
                     } else {
                         fresh.completeExceptionally(fault);
                     }
                 });
         return fresh;
+    }
+
+    /**
+     * Like {@link #resolve}, but a message whose time is half over does not wait for a new topic: it gets the default
+     * topic. It does wait for a topic that is known to exist, whose consumers would miss it.
+     */
+    public CompletionStage<TopicQueues> resolveInTime(String topic, long nanosLeft) {
+        CompletionStage<TopicQueues> resolved = resolve(topic);
+        return resolved.thenApply(queues -> true)
+                .toCompletableFuture()
+                .completeOnTimeout(false, nanosLeft - rules.patience().toNanos(), TimeUnit.NANOSECONDS)
+                .handle((isInTime, fault) -> fault == null
+                        ? !isInTime
+                        : nanosLeft <= rules.patience().toNanos())
+                .thenCompose(isOver -> isOver && (isMissing(topic) || requested.contains(topic))
+                        ? useDefault(topic, postponed, "topic " + topic + ": not created in time")
+                        : resolved);
+    }
+
+    /** A topic and its queues. */
+    public record Place(String topic, TopicQueues queues) {}
+
+    /** Where else than in {@code used} another attempt may have stored a message: in its parent or the default topic. */
+    public CompletionStage<Optional<Place>> otherPlace(String parent, String used) {
+        if (ownTopics.contains(parent)) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return used.equals(parent)
+                ? CompletableFuture.completedStage(
+                        Optional.ofNullable(topics.get(defaultTopic)).map(queues -> new Place(defaultTopic, queues)))
+                : findEarly(parent).thenApply(found -> found.map(queues -> new Place(parent, use(parent, queues))));
     }
 
     private CompletionStage<TopicQueues> findOrRequest(String topic) {
@@ -227,6 +263,7 @@ public final class TopicDirectory {
 
     private CompletionStage<TopicQueues> request(String topic) {
         requireAutoCreate(topic);
+        requested.add(topic);
         return creations.request(topic).thenCompose(outcome -> switch (outcome) {
             case CREATED ->
                 CompletableFuture.completedStage(Optional.ofNullable(topics.get(topic))
@@ -246,6 +283,7 @@ public final class TopicDirectory {
 
     private TopicQueues use(String topic, TopicQueues queues) {
         topics.put(topic, queues);
+        requested.remove(topic);
         return queues;
     }
 
@@ -281,6 +319,9 @@ public final class TopicDirectory {
     /** Updates the queues of all topics in use, and creates topics of gateways on brokers that joined the cluster. */
     public void refresh() {
         postponed.clear();
+        if (creations.hasNewRoom()) {
+            missing.clear();
+        }
         if (!missing.isEmpty()) {
             cluster.routes()
                     .topics()

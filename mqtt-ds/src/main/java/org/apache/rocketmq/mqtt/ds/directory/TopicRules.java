@@ -10,7 +10,7 @@ import java.util.Set;
  * @param queues of a new topic, on each broker
  * @param maxNumbered limit of the topics in one series of names, such as SN0001, SN0002
  * @param unlimited topics that an operator has named, so that no limit applies
- * @param patience how long a message may wait for the creation of other topics
+ * @param patience half of the time to store a message: so long it may wait for a new topic
  */
 public record TopicRules(boolean autoCreate, int queues, int maxNumbered, Set<String> unlimited, Duration patience) {
 

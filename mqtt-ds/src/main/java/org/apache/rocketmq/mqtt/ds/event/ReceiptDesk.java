@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Entry;
 import org.apache.rocketmq.mqtt.common.internal.Timetable.Quota;
@@ -127,11 +128,13 @@ public final class ReceiptDesk implements Receipts {
     }
 
     private CompletionStage<Void> addDeadline(Message asking, long sentAtMillis, Set<QueueName> named) {
+        return lacksReceiver(asking.topic(), named).thenCompose(lacks -> addDeadline(asking, sentAtMillis, lacks));
+    }
+
+    private CompletionStage<Void> addDeadline(Message asking, long sentAtMillis, boolean lacksReceiver) {
         long now = System.currentTimeMillis();
         long expiresAt = asking.properties().expiresAtMillis();
-        Outcome outcome = !hasReceiver(asking.topic(), named)
-                ? Outcome.NO_RECEIVER
-                : expiresAt == 0 ? Outcome.TIMEOUT : Outcome.EXPIRED;
+        Outcome outcome = lacksReceiver ? Outcome.NO_RECEIVER : expiresAt == 0 ? Outcome.TIMEOUT : Outcome.EXPIRED;
         long deadline = expiresAt == 0
                 ? sentAtMillis + settings.timeout().toMillis()
                 : Math.min(expiresAt, Long.MAX_VALUE / 2) + AFTER_EXPIRY_MILLIS;
@@ -141,6 +144,17 @@ public final class ReceiptDesk implements Receipts {
         return timetable.add(
                 new Entry(id, "", owner, dueAt, ReceiptJson.of(asking, null, outcome, dueAt, gateway), false),
                 new Quota(settings.most(), Math.max(1, settings.most() / CLIENTS_IN_LIMIT)));
+    }
+
+    /** False also if the latest routes do not come: then another gateway may still deliver the message. */
+    private CompletionStage<Boolean> lacksReceiver(TopicName topic, Set<QueueName> named) {
+        RouteCopy copy = RouteCopy.of(queues.routes());
+        if (copy == null || (copy.hasAllFilters() && topic.addressee() == null && named.isEmpty())) {
+            return CompletableFuture.completedStage(!hasReceiver(topic, named));
+        }
+        return hasReceiver(topic, named)
+                ? CompletableFuture.completedStage(false)
+                : copy.catchUp().thenApply(hasAll -> hasAll && !hasReceiver(topic, named));
     }
 
     /** Of a message to one client, subscribers give no receipts. */

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.format;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -31,6 +33,9 @@ public record RouteRequest(Message message, String node, long run, Set<String> s
     /** The hashes, separated by commas; absent if there are none. */
     private static final String SERVED = "mqttRoutedTo";
 
+    /** Like {@link #SENDER}, on a message with a key that needs a request. */
+    private static final String NEEDED = "mqttRoutesOf";
+
     private static final int HASH_LENGTH = 16;
 
     public static RouteRequest of(Message message, String node, long run, Collection<QueueName> served) {
@@ -53,6 +58,33 @@ public record RouteRequest(Message message, String node, long run, Set<String> s
         if (!served.isEmpty()) {
             properties.put(SERVED, String.join(",", served));
         }
+    }
+
+    /** Marks the message itself, so that a gateway that finds it by its key can store the request. */
+    public void mark(Map<String, String> original) {
+        original.put(NEEDED, run + " " + node);
+    }
+
+    public static boolean isMarked(Map<String, String> original) {
+        return original.containsKey(NEEDED);
+    }
+
+    /**
+     * The request for a stored message; empty if it has no {@linkplain #mark mark}.
+     *
+     * @param copied queues that have a copy of the message
+     */
+    public static Optional<RouteRequest> neededBy(MessageExt original, Collection<QueueName> copied) {
+        String sender = original.getProperties().getOrDefault(NEEDED, "");
+        int space = sender.indexOf(' ');
+        if (space < 0) {
+            return Optional.empty();
+        }
+        List<QueueName> served = new ArrayList<>(copied);
+        MessageCodec.queueNames(original).forEach(name -> served.add(new QueueName(name)));
+        long run = MessageCodec.numberIn(sender.substring(0, space), Long.MAX_VALUE);
+        return Optional.ofNullable(MessageCodec.decode(original))
+                .map(message -> of(message, sender.substring(space + 1), run, served));
     }
 
     /** Null for other messages. Gives a request its mark back. */

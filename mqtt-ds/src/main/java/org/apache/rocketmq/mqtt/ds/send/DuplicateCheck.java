@@ -89,7 +89,7 @@ final class DuplicateCheck {
         List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
         brokers.forEach((broker, known) -> {
             QueueAddress queue = known.orElseGet(() -> queues.usedAt(broker, hash));
-            results.add(findAt(broker, topic, queue, key));
+            results.add(findAt(broker, known.map(QueueAddress::topic).orElse(topic), queue, key));
         });
         return anyOf(results).whenComplete((stored, fault) -> {
             running.decrementAndGet();
@@ -102,7 +102,7 @@ final class DuplicateCheck {
     }
 
     /** Completes when all brokers have answered. One that has the message outweighs failures of the others. */
-    private static CompletionStage<Optional<Stored>> anyOf(List<CompletionStage<Optional<Stored>>> results) {
+    static CompletionStage<Optional<Stored>> anyOf(List<CompletionStage<Optional<Stored>>> results) {
         CompletionStage<Optional<Stored>> any = CompletableFuture.completedStage(Optional.empty());
         for (CompletionStage<Optional<Stored>> result : results) {
             CompletionStage<Optional<Stored>> before = any;

@@ -115,8 +115,8 @@ public final class LmqMessageStore implements MessageStore {
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
-        this.routeRequests =
-                new RouteRequestWriter(senders, directories.nodes(), RouteCopy.of(queues.routes()), meters);
+        this.routeRequests = new RouteRequestWriter(
+                senders, directories.nodes(), RouteCopy.of(queues.routes()), pendingBytes, meters);
         this.storeLatency = meters.timer("mqtt_store_latency");
         this.overflowCopies = meters.counter("mqtt_store_overflow_copies");
         this.dispatched = meters.counter("mqtt_store_dispatched");
@@ -179,7 +179,7 @@ public final class LmqMessageStore implements MessageStore {
         appended.increment();
         long start = System.nanoTime();
         CompletionStage<Void> stored = routeCheck.passes(message)
-                ? store(route(message, deduplication, history))
+                ? storeRouted(route(message, deduplication, history))
                 : storeAfterRoutes(message, deduplication, history);
         return stored.whenComplete((done, fault) -> {
             if (fault == null) {
@@ -212,7 +212,11 @@ public final class LmqMessageStore implements MessageStore {
                 history);
     }
 
-    /** Reserves memory for the wait, and for the request to other gateways if the routes do not come. */
+    private CompletionStage<Void> storeRouted(Publication publication) {
+        return routeRequests.completeEarlierAttempt(publication, store(publication));
+    }
+
+    /** Reserves memory for the wait only: storing reserves its own. */
     private CompletionStage<Void> storeAfterRoutes(
             Message message, @Nullable Once deduplication, @Nullable PublishHistory history) {
         int weight = message.weight();
@@ -222,19 +226,18 @@ public final class LmqMessageStore implements MessageStore {
         }
         PauseDetector pauses = senders.context().pauses();
         long heldAt = pauses.now();
-        return routeCheck
-                .hold(message, hasAllRoutes -> {
-                    // During a pause, another gateway may have stored the message.
-                    Once once = deduplication != null && pauses.pausedSince(heldAt)
-                            ? new Once(deduplication.key(), true, deduplication.permit())
-                            : deduplication;
-                    long run = routeRequests.run();
-                    Publication publication = route(message, once, history);
-                    return hasAllRoutes || !routeRequests.hasReaders()
-                            ? store(publication)
-                            : routeRequests.store(publication, run, this::store);
-                })
-                .whenComplete((done, fault) -> pendingBytes.addAndGet(-weight));
+        return routeCheck.hold(message, hasAllRoutes -> {
+            pendingBytes.addAndGet(-weight);
+            // During a pause, another gateway may have stored the message.
+            Once once = deduplication != null && pauses.pausedSince(heldAt)
+                    ? new Once(deduplication.key(), true, deduplication.permit())
+                    : deduplication;
+            long run = routeRequests.run();
+            Publication publication = route(message, once, history);
+            return hasAllRoutes || !routeRequests.hasReaders()
+                    ? storeRouted(publication)
+                    : routeRequests.store(publication, run, this::store);
+        });
     }
 
     @Override

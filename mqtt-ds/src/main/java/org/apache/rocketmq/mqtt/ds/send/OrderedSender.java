@@ -106,8 +106,9 @@ final class OrderedSender {
             return;
         }
         TopicQueues known = context.topics().known(key.parent());
-        CompletionStage<TopicQueues> queues =
-                known == null ? context.topics().resolve(key.parent()) : CompletableFuture.completedStage(known);
+        CompletionStage<TopicQueues> queues = known == null
+                ? context.topics().resolveInTime(key.parent(), oldest.nanosLeft())
+                : CompletableFuture.completedStage(known);
         queues.thenApply(found -> {
                     QueueAddress home = attempts.home(found, oldest);
                     List<Outgoing> together = together(oldest, home);

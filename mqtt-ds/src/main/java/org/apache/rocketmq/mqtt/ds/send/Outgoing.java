@@ -229,7 +229,11 @@ final class Outgoing {
         return weight;
     }
 
+    long nanosLeft() {
+        return deadlineNanos - System.nanoTime();
+    }
+
     boolean isLate() {
-        return deadlineNanos - System.nanoTime() <= 0;
+        return nanosLeft() <= 0;
     }
 }

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,11 @@ record Publication(
 
     boolean hasCopies() {
         return sends.size() > 1;
+    }
+
+    /** A message with the mark of a route request must name its light queues itself, for a gateway that finds it. */
+    boolean fitsNoBurst() {
+        return hasCopies() || RouteRequest.isMarked(original().outgoing().properties);
     }
 
     /** The light queues of the original and of its copies. */

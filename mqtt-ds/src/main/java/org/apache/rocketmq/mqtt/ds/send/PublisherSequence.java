@@ -218,7 +218,7 @@ final class PublisherSequence {
         BurstSize size = new BurstSize();
         for (Publication each : waiting) {
             if (!size.add(each)
-                    || each.hasCopies()
+                    || each.fitsNoBurst()
                     || each.original().outgoing().mayBeStored()) {
                 break;
             }

@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.PublisherSteps;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -21,6 +23,8 @@ import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores a {@link RouteRequest} for each message for which this gateway may lack routes. The requests of a publisher
@@ -28,16 +32,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class RouteRequestWriter {
 
+    private static final Logger LOG = LoggerFactory.getLogger(RouteRequestWriter.class);
+
     private final Senders senders;
     private final Nodes nodes;
     private final @Nullable RouteCopy routes;
+    private final AtomicLong pendingBytes;
     private final Meters.Counter requests;
     private final PublisherSteps steps = new PublisherSteps();
 
-    RouteRequestWriter(Senders senders, Nodes nodes, @Nullable RouteCopy routes, Meters meters) {
+    RouteRequestWriter(
+            Senders senders, Nodes nodes, @Nullable RouteCopy routes, AtomicLong pendingBytes, Meters meters) {
         this.senders = senders;
         this.nodes = nodes;
         this.routes = routes;
+        this.pendingBytes = pendingBytes;
         this.requests = meters.counter("mqtt_store_route_requests");
     }
 
@@ -60,23 +69,70 @@ final class RouteRequestWriter {
                     "matching filters: " + served.size() + " (expected: at most " + RouteRequest.MOST_QUEUES
                             + " while the metadata does not answer)"));
         }
-        Message message = publication.message();
+        RouteRequest request = RouteRequest.of(publication.message(), nodes.self(), run, served);
+        if (publication.deduplication() != null) {
+            request.mark(publication.original().outgoing().properties);
+        }
+        return sendAfter(store.apply(publication), publication, Optional.of(request));
+    }
+
+    /** For a message with all routes: an earlier attempt may have stored it without them, and without its request. */
+    CompletionStage<Void> completeEarlierAttempt(Publication publication, CompletionStage<Void> stored) {
+        Once once = publication.deduplication();
+        if (routes == null || once == null) {
+            return stored;
+        }
+        return once.mayBeStored()
+                ? sendAfter(stored, publication, Optional.empty())
+                : stored.thenCompose(done ->
+                        originalOf(publication).wasFound() ? sendAfter(stored, publication, Optional.empty()) : stored);
+    }
+
+    private CompletionStage<Void> sendAfter(
+            CompletionStage<Void> stored, Publication publication, Optional<RouteRequest> own) {
+        long since = senders.context().pauses().now();
         return steps.start(
-                message,
-                store.apply(publication),
-                stored -> wasStoredEarlier(publication)
-                        ? CompletableFuture.completedStage(null)
-                        : send(RouteRequest.of(message, nodes.self(), run, served), publication.deduplication()));
+                publication.message(),
+                stored.thenCompose(done -> needed(publication, own)),
+                request -> request.isEmpty() ? stored : send(request.get(), onceOf(publication, since)));
     }
 
-    /** Then another attempt has chosen the queues, and a request could give them the message twice [MQTT-4.3.3-2]. */
-    private static boolean wasStoredEarlier(Publication publication) {
-        Outgoing original = publication.original().outgoing();
-        Stored stored = original.stored.getNow(null);
-        return stored != null && stored.wasFound() && !original.mayHaveCopy();
+    private static Stored originalOf(Publication stored) {
+        return stored.original().outgoing().stored.join();
     }
 
-    private CompletionStage<Void> send(RouteRequest request, @Nullable Once original) {
+    /** Only the attempt that has stored the message knows which queues must not get it again [MQTT-4.3.3-2]. */
+    private CompletionStage<Optional<RouteRequest>> needed(Publication publication, Optional<RouteRequest> own) {
+        Stored original = originalOf(publication);
+        if (!original.wasFound()) {
+            return CompletableFuture.completedStage(own);
+        }
+        List<QueueName> copied = publication.sends().stream()
+                .skip(1)
+                .flatMap(send -> send.queues().stream())
+                .toList();
+        return senders.context()
+                .calls()
+                .messageAt(original.broker(), original.position())
+                .thenApply(found -> found.flatMap(message -> RouteRequest.neededBy(message, copied)))
+                .exceptionally(fault -> {
+                    if (GatewayException.of(fault).category() == Category.RETRY) {
+                        throw GatewayException.of(fault);
+                    }
+                    LOG.debug("broker={} may not be read: {}", original.broker(), fault.toString());
+                    return own.filter(
+                            request -> publication.original().outgoing().mayHaveCopy());
+                });
+    }
+
+    private @Nullable Once onceOf(Publication publication, long since) {
+        Once once = publication.deduplication();
+        boolean mayBeStored =
+                originalOf(publication).wasFound() || senders.context().pauses().pausedSince(since);
+        return once == null ? null : new Once(once.key() + "/request", mayBeStored, once.permit());
+    }
+
+    private CompletionStage<Void> send(RouteRequest request, @Nullable Once once) {
         Message message = request.message();
         ClientId publisher = message.publisher();
         TopicName order = publisher == null
@@ -86,9 +142,13 @@ final class RouteRequestWriter {
                 new OrderedSender.Key(senders.settings().notifyRetryTopic(), order, publisher),
                 MessageCodec.encode(message),
                 List.of(),
-                original == null ? null : new Once(original.key() + "/request", false, () -> true));
+                once);
         request.writeTo(send.outgoing().properties);
         requests.increment();
-        return senders.submit(send.sender(), send.outgoing()).thenApply(stored -> null);
+        long weight = send.outgoing().weight();
+        pendingBytes.addAndGet(weight); // never refused: its message has just left the room
+        return senders.submit(send.sender(), send.outgoing())
+                .whenComplete((stored, fault) -> pendingBytes.addAndGet(-weight))
+                .thenApply(stored -> null);
     }
 }

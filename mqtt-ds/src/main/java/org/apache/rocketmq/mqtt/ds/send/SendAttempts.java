@@ -146,7 +146,24 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {
         long now = context.pauses().now();
         Map<Broker, Optional<QueueAddress>> brokers = message.possibleBrokers(possibleBrokers(queues, home.broker()));
-        return new Search(now, context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+        if (!message.mayBeStored()) {
+            return new Search(now, context.duplicates().find(queues, brokers, home.topic(), hash(), sought));
+        }
+        CompletionStage<Optional<Stored>> here = findIn(home.topic(), queues, brokers, sought);
+        CompletionStage<Optional<Stored>> elsewhere = context.topics()
+                .otherPlace(key.parent(), home.topic())
+                .thenCompose(other -> other.isEmpty()
+                        ? CompletableFuture.completedStage(Optional.empty())
+                        : findIn(other.get().topic(), other.get().queues(), brokers, sought));
+        return new Search(now, DuplicateCheck.anyOf(List.of(here, elsewhere)));
+    }
+
+    private CompletionStage<Optional<Stored>> findIn(
+            String topic, TopicQueues queues, Map<Broker, Optional<QueueAddress>> brokers, String sought) {
+        Map<Broker, Optional<QueueAddress>> ofTopic = new LinkedHashMap<>(brokers);
+        ofTopic.replaceAll(
+                (broker, sentTo) -> sentTo.filter(queue -> queue.topic().equals(topic)));
+        return context.duplicates().find(queues, ofTopic, topic, hash(), sought);
     }
 
     /** Searches all brokers for a message with a unique key that this sender may have stored. */

@@ -123,7 +123,7 @@ final class SharedBursts {
     Destination destinationOf(Publication publication) {
         Publication.Send send = publication.original();
         if (!publication.hasSubscribers()
-                || publication.hasCopies()
+                || publication.fitsNoBurst()
                 || publication.deduplication() != null // its permit would decide about the whole reference
                 || publication.weight() > BurstSize.MOST_BYTES_OF_SMALL_MESSAGE) {
             return null;

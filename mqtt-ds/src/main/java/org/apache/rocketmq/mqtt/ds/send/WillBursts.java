@@ -46,7 +46,7 @@ final class WillBursts {
         if (once == null
                 || !(once.permit() instanceof FirstWillAttempt)
                 || once.mayBeStored()
-                || publication.hasCopies()
+                || publication.fitsNoBurst()
                 || !senders.arrivals().allReadReferences()) {
             return false;
         }

@@ -73,6 +73,27 @@ final class SubscribedLevelsTest {
     }
 
     @Test
+    void listsTopicsOftenOnlyWhileALevelIsNew() {
+        levels.started();
+        levels.add("new");
+        assertThat(levels.tick()).isZero();
+        nanos += SubscribedLevels.GIVEN_UP_NANOS;
+        assertThat(levels.tick()).isEqualTo(Long.MAX_VALUE);
+        levels.add("newer");
+        assertThat(levels.tick()).isZero();
+    }
+
+    @Test
+    void doesNotListTopicsForReplyIdsThatComeAndGo() {
+        levels.started();
+        for (int n = 0; n <= SubscribedLevels.MOST_EXPECTED; n++) {
+            levels.remove("reply" + (n - 1));
+            levels.add("reply" + n);
+        }
+        assertThat(levels.tick()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void findsTheTopicForASubscriberOfAnotherGateway() {
         levels.started();
         levels.add("new");

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.ds.broker.CreatedTopics;
 import org.apache.rocketmq.mqtt.ds.directory.CreationQueue.Outcome;
 import org.junit.jupiter.api.Test;
 
@@ -95,6 +96,24 @@ final class CreationQueueTest {
     }
 
     @Test
+    void deletedTopicsOpenTheirGroupAtAllGateways() {
+        createdOfRandomNames("abcdefghijklmnopqrstuvwxyz", 8);
+        created.forEach(new CreatedTopics(metadata)::add);
+        CreationQueue queue = gateway(LIMIT);
+        queue.refresh();
+        assertThat(request(queue, "payments")).isCompletedWithValue(Outcome.OVER_LIMIT);
+        assertThat(queue.hasNewRoom()).isFalse();
+
+        created.remove(0);
+        gateway(LIMIT).refresh();
+        queue.refresh();
+
+        assertThat(queue.hasNewRoom()).isTrue();
+        assertThat(request(queue, "payments")).isCompletedWithValue(Outcome.CREATED);
+        assertThat(request(queue, "invoices")).isCompletedWithValue(Outcome.OVER_LIMIT);
+    }
+
+    @Test
     void aSlowBrokerPostponesTheTopicsOfASeriesButNotThatOfAnApplication() {
         broker = new CompletableFuture<>();
         CreationQueue queue = gateway(LIMIT);
@@ -128,7 +147,13 @@ final class CreationQueueTest {
 
     private CreationQueue gateway(int limit) {
         TopicRules rules = new TopicRules(true, 1, limit, Set.of(), PATIENCE);
-        return new CreationQueue(new SlowBookmarks(), rules, created::contains, this::create, () -> nanos);
+        return new CreationQueue(
+                new SlowBookmarks(),
+                rules,
+                created::contains,
+                topic -> CompletableFuture.completedStage(!created.contains(topic)),
+                this::create,
+                () -> nanos);
     }
 
     private CompletionStage<Void> create(String topic) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -239,6 +240,52 @@ final class TopicDirectoryTest {
         assertThat(done(directory.resolve("SN-made-1")).writable())
                 .extracting(QueueAddress::topic)
                 .containsOnly("SN-made-1");
+    }
+
+    @Test
+    void aTopicStaysListedUntilAllBrokersLackIt() throws Exception {
+        createsTopics(a);
+        b.answers(RequestCode.GET_TOPIC_STATS_INFO, request -> ScriptedServer.code(ResponseCode.SUCCESS, ""));
+        list("default", TOPIC);
+        await().atMost(20, SECONDS).until(() -> {
+            list("default");
+            assertThat(topics.isMissing(TOPIC)).isFalse();
+            return Collections.frequency(b.asked(), RequestCode.GET_TOPIC_STATS_INFO) > 1;
+        });
+
+        createsTopics(b);
+        await().atMost(20, SECONDS).until(() -> {
+            list("default");
+            return topics.isMissing(TOPIC);
+        });
+    }
+
+    @Test
+    void aMessageWhoseTimeIsHalfOverWaitsOnlyForATopicThatExists() throws Exception {
+        names.routes(Map.of("broker-a", a.address(), "broker-b", b.address()));
+        list("default", TOPIC);
+        TopicQueues shared = done(topics.resolve("default"));
+        names.answers(
+                RequestCode.GET_ROUTEINFO_BY_TOPIC, request -> ScriptedServer.code(ResponseCode.SYSTEM_BUSY, "busy"));
+        createsTopics(a);
+        createsTopics(b);
+
+        assertThatThrownBy(() -> done(topics.resolveInTime("SN1", SECONDS.toNanos(60))))
+                .hasMessageContaining("busy");
+        assertThat(done(topics.resolveInTime("SN1", SECONDS.toNanos(4)))).isEqualTo(shared);
+        assertThatThrownBy(() -> done(topics.resolveInTime(TOPIC, SECONDS.toNanos(4))))
+                .hasMessageContaining("busy");
+    }
+
+    private void list(String... existing) throws Exception {
+        TopicList list = new TopicList();
+        list.setTopicList(Set.of(existing));
+        names.answers(RequestCode.GET_TOPICS_BY_CLUSTER, request -> {
+            RemotingCommand response = ScriptedServer.code(ResponseCode.SUCCESS, "");
+            response.setBody(list.encode());
+            return response;
+        });
+        done(cluster.routes().topics());
     }
 
     @Test
