@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
-import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.AfterEach;
@@ -89,7 +88,7 @@ final class FirstLevelsTest {
             await().atMost(30, SECONDS)
                     .untilAsserted(() -> assertThat(subscriber.payloads()).containsExactlyElementsOf(serials));
         }
-        assertThat(done(metadata.load("topic/" + level))).hasSizeLessThanOrEqualTo(TopicRules.DEFAULT_MAX_NUMBERED);
+        assertThat(done(metadata.load("topic/" + level))).hasSizeLessThanOrEqualTo(TestSettings.MAX_NUMBERED_TOPICS);
 
         Message last = message(level + "500/state", "on", "sender");
         done(server.store().appendOnce(last, level, false, () -> true));

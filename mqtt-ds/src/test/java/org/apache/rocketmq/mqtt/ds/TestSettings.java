@@ -20,6 +20,8 @@ public final class TestSettings {
     /** Without access control and TLS. */
     public static final ClusterAccess OPEN = new ClusterAccess("", "", "", Tls.NONE);
 
+    static final int MAX_NUMBERED_TOPICS = 100;
+
     private final String nameServer;
     private ClusterAccess access = OPEN;
     private boolean createsTopics = true;
@@ -103,6 +105,7 @@ public final class TestSettings {
                 true,
                 brokerChoice,
                 maxFileLightQueues,
-                false);
+                false,
+                MAX_NUMBERED_TOPICS);
     }
 }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 record NameGroup(String key, int limit) {
 
-    /** Limit of the names without digits that have one length. */
+    /** Limit of the names without digits that have one length, unless that of a series is higher. */
     static final int MAX_WORDS = 100;
 
     /** The text before the first digit, without letters that may belong to a hexadecimal number. */
@@ -24,7 +24,7 @@ record NameGroup(String key, int limit) {
         String form = name.length() + (name.chars().anyMatch(Character::isUpperCase) ? "A" : "a");
         Matcher stem = STEM.matcher(name);
         if (!stem.lookingAt()) {
-            return List.of(new NameGroup("word/" + form, MAX_WORDS));
+            return List.of(new NameGroup("word/" + form, Math.max(MAX_WORDS, maxNumbered)));
         }
         return List.of(
                 new NameGroup("series/" + (stem.group(1).isEmpty() ? form : stem.group(1)), maxNumbered),

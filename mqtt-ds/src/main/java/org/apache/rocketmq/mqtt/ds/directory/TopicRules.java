@@ -14,5 +14,5 @@ import java.util.Set;
  */
 public record TopicRules(boolean autoCreate, int queues, int maxNumbered, Set<String> unlimited, Duration patience) {
 
-    public static final int DEFAULT_MAX_NUMBERED = 100;
+    public static final int DEFAULT_MAX_NUMBERED = 1_000;
 }

@@ -67,6 +67,13 @@ final class CreationQueueTest {
     }
 
     @Test
+    void theBuiltInLimitAllowsMoreWordsOfOneLength() {
+        createdOfRandomNames("abcdefghijklmnopqrstuvwxyz", 8);
+        assertThat(request(gateway(TopicRules.DEFAULT_MAX_NUMBERED), "payments"))
+                .isCompletedWithValue(Outcome.CREATED);
+    }
+
+    @Test
     void onlyOneOfTwoGatewaysGetsTheLastTopic() {
         saving = new CompletableFuture<>();
         List<CompletableFuture<Outcome>> both = List.of(request(gateway(1), "SN1"), request(gateway(1), "SN2"));
