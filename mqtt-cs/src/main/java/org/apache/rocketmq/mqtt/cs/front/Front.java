@@ -24,7 +24,7 @@ import org.apache.rocketmq.mqtt.cs.LogText;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
-import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
+import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
@@ -96,7 +96,7 @@ public final class Front implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the timer ends with its event loop
     private void startLoop(EventLoop executor) {
-        MemoryBudget budget = new MemoryBudget(bufferBytes / settings.eventLoops());
+        BufferLimit budget = new BufferLimit(bufferBytes / settings.eventLoops());
         FrontLoop loop = new FrontLoop(
                 executor,
                 new DefaultChannelGroup(executor, true),

@@ -5,7 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
-import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
+import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
 
 /**
@@ -19,7 +19,7 @@ record FrontLoop(
         Duration connectTimeout,
         ConnectionLimiter limiter,
         ConnectOrder order,
-        MemoryBudget budget,
+        BufferLimit budget,
         TlsHandshakeQueue handshakes,
         FrontMeters meters) {
     long now() {

@@ -6,7 +6,7 @@ import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.apache.rocketmq.mqtt.cs.codec.PacketBoundaries;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
-import org.apache.rocketmq.mqtt.cs.link.MemoryBudget;
+import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.link.UnreadBytes;
 
 /** What the front keeps of a connection while no gateway reads it. Event loop only. */
@@ -17,10 +17,10 @@ final class Transit {
     private static final Handover NEW_CONNECTION = new Handover(Payload.EMPTY, Duration.ZERO);
 
     final UnreadBytes unread;
-    private final MemoryBudget budget;
+    private final BufferLimit budget;
     private Handover handover = NEW_CONNECTION;
 
-    Transit(MemoryBudget budget) {
+    Transit(BufferLimit budget) {
         this.budget = budget;
         this.unread = new UnreadBytes(budget);
     }

@@ -19,12 +19,12 @@ final class FrontLink extends LinkHandler {
     private static final Duration STATE_INTERVAL = Duration.ofMillis(50);
 
     private final StreamAcceptor gateway;
-    private final MemoryBudget budget;
+    private final BufferLimit budget;
     private final Runnable onAuthenticated;
     private final Map<Integer, StreamChannel> streams = new HashMap<>();
     private Availability announced = Availability.NOT_READY;
 
-    FrontLink(LinkSide side, Channel channel, StreamAcceptor gateway, MemoryBudget budget, Runnable onAuthenticated) {
+    FrontLink(LinkSide side, Channel channel, StreamAcceptor gateway, BufferLimit budget, Runnable onAuthenticated) {
         super(side, channel);
         this.gateway = gateway;
         this.budget = budget;

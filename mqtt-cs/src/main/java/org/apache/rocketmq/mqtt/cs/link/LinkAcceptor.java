@@ -30,7 +30,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
     private final LinkSide side;
     private final StreamAcceptor gateway;
     private final List<EventLoop> loops = new ArrayList<>();
-    private final MemoryBudget budget = new MemoryBudget(Runtime.getRuntime().maxMemory() / 8);
+    private final BufferLimit budget = new BufferLimit(Runtime.getRuntime().maxMemory() / 8);
     private final PendingPeers pending;
     private final ServerSockets listening = new ServerSockets();
     private final ChannelGroup all = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);

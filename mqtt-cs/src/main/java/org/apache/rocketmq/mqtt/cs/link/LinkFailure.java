@@ -11,6 +11,6 @@ enum LinkFailure {
     SILENT,
     /** Too many links had not completed the handshake. */
     CROWDED,
-    /** A stream has exceeded the {@link MemoryBudget} of the gateway. */
+    /** A stream has exceeded the {@link BufferLimit} of the gateway. */
     OUT_OF_MEMORY
 }

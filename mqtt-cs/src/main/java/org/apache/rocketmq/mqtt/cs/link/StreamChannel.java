@@ -49,7 +49,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     private boolean mustMove;
     private volatile boolean open = true;
 
-    StreamChannel(FrontLink link, int stream, LinkFrame.Open frame, MemoryBudget budget) {
+    StreamChannel(FrontLink link, int stream, LinkFrame.Open frame, BufferLimit budget) {
         super(null);
         this.link = link;
         this.stream = stream;

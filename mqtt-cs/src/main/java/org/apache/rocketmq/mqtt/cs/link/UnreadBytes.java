@@ -5,12 +5,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
-/** Bytes of a client that no session has read yet. They count for a {@link MemoryBudget}. Event loop only. */
+/** Bytes of a client that no session has read yet. They count for a {@link BufferLimit}. Event loop only. */
 public final class UnreadBytes {
-    private final MemoryBudget budget;
+    private final BufferLimit budget;
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
-    public UnreadBytes(MemoryBudget budget) {
+    public UnreadBytes(BufferLimit budget) {
         this.budget = budget;
     }
 

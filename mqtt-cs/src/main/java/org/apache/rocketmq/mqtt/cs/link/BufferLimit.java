@@ -8,12 +8,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * Limits the sum of the buffers of connections. Above the limit, connections with more than an equal share cannot grow;
  * at twice the limit, none can. Thread-safe.
  */
-public final class MemoryBudget {
+public final class BufferLimit {
     private final long limit;
     private final AtomicLong used = new AtomicLong();
     private final AtomicInteger users = new AtomicInteger();
 
-    public MemoryBudget(long limit) {
+    public BufferLimit(long limit) {
         this.limit = limit;
     }
 
