@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.apache.rocketmq.mqtt.launcher.e2e.FormerMqtt5Writer.SHOWN;
 import static org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.properties;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,9 +42,8 @@ final class FormerDataTest {
         open("/former/data-of-a5cdf23.zip", home, gateway -> {});
     }
 
-    @Test
-    void opensAllDataOfD44a9946(@TempDir Path home) throws Exception {
-        open("/former/data-of-d44a9946.zip", home, gateway -> {
+    @ParameterizedTest @ValueSource(strings = {"d44a9946", "9dc8cae3"}) void opensAllDataOfALaterRelease(String release, @TempDir Path home) throws Exception {
+        open("/former/data-of-" + release + ".zip", home, gateway -> {
             resumesSessionsOfMqtt5();
             deliversTheBacklogOfAGroup();
             acceptsAScramUser();
