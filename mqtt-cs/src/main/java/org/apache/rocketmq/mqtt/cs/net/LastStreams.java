@@ -29,7 +29,7 @@ final class LastStreams {
      * Blocks while they keep leaving, at the pace of the other gateways, or in a hurry if that is too slow. Closes the
      * rest as a gateway without a front does.
      *
-     * @param isParking whether sessions are on their way to the metadata; a large one takes several rounds
+     * @param isParking whether large sessions are on their way to the metadata, which takes several rounds
      */
     static void finish(ChannelGroup streams, Runnable hurry, BooleanSupplier isParking) {
         if (haveLeft(streams.size(), () -> remainingAfterRound(streams), hurry, isParking)) {

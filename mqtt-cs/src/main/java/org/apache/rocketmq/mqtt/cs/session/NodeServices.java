@@ -101,8 +101,8 @@ public record NodeServices(
         return ports.sessions() instanceof SessionParking parking && parking.canPark();
     }
 
-    /** Whether connections have begun to leave, and the metadata can take their sessions. */
+    /** Whether large sessions are being parked, and the metadata can take them. */
     public boolean isParking() {
-        return meters.leaving.value() > 0 && ports.nodes().isLeaseSure();
+        return meters.largeParks.get() > 0 && ports.nodes().isLeaseSure();
     }
 }

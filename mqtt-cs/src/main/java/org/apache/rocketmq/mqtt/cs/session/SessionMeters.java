@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,6 +29,10 @@ public final class SessionMeters {
     final Gauge connections;
     final Gauge subscriptions;
     final Gauge leaving;
+
+/** Sessions that take several commands to park, and have not finished. */
+final AtomicInteger largeParks = new AtomicInteger();
+
     private final Counter storeFailed;
     final Counter willFailed;
     final Counter writeFailed;
