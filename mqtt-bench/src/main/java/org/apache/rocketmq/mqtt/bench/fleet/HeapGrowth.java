@@ -8,7 +8,7 @@ import org.apache.rocketmq.mqtt.bench.load.Report;
 final class HeapGrowth {
     private static final int FEWEST_SAMPLES = 6;
 
-    /** The number of connected devices varies, and the JVM counts new objects in whole regions. */
+    /** The number of connected devices varies, and so does the part of the Raft log that is in memory. */
     private static final double NOISE_MB = 4;
 
     private HeapGrowth() {}

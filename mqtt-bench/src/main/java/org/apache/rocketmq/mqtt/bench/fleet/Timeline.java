@@ -74,10 +74,7 @@ final class Timeline {
                 + add(memory, node.name() + " direct", used.direct());
         return collect
                 ? line + " live_mb="
-                        + add(
-                                memory,
-                                node.name() + LIVE,
-                                node.figures().collectedMemory().heap())
+                        + add(memory, node.name() + LIVE, node.figures().liveHeap())
                 : line;
     }
 

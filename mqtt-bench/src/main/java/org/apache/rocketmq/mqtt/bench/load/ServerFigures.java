@@ -3,9 +3,11 @@ package org.apache.rocketmq.mqtt.bench.load;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
@@ -113,6 +115,22 @@ public final class ServerFigures {
 
     boolean canCollect() {
         return pid != 0 && Files.isExecutable(JCMD);
+    }
+
+    /** The reachable objects in MB. The heap in use after a collection also has dead objects that G1 leaves, and new ones. */
+    public double liveHeap() throws IOException {
+        if (!canCollect()) {
+            throw new IOException("the live heap needs " + JCMD);
+        }
+        Process histogram = new ProcessBuilder(JCMD.toString(), Long.toString(pid), "GC.class_histogram")
+                .redirectErrorStream(true)
+                .start();
+        String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(text);
+        if (!total.find()) {
+            throw new IOException("jcmd has counted no objects: " + text.strip());
+        }
+        return Double.parseDouble(total.group(1)) / MEGA;
     }
 
     /** Memory after a full garbage collection, if that is possible. */
