@@ -27,6 +27,9 @@ final class StoreDefaults {
     private static final Map<String, String> EFFECTS = Map.ofEntries(
             Map.entry("MessageStore.append(Message, PublishHistory)", "subscribers get no messages from memory"),
             Map.entry(
+                    "MessageStore.checkSize(Message)",
+                    "a message that is too large for the store may still be retained or delayed"),
+            Map.entry(
                     "MessageStore.isAnnouncing(ClientId)",
                     "messages of a publisher that moves to another gateway can overtake each other"),
             Map.entry(

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.e2e;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.apache.rocketmq.mqtt.launcher.e2e.FormerMqtt5Writer.SHOWN;
 import static org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.properties;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +23,8 @@ import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.e2e.PacketClient.Packet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens metadata and messages that an earlier build stored, and delivers all waiting messages. The earlier gateway was
@@ -42,7 +42,9 @@ final class FormerDataTest {
         open("/former/data-of-a5cdf23.zip", home, gateway -> {});
     }
 
-    @ParameterizedTest @ValueSource(strings = {"d44a9946", "9dc8cae3"}) void opensAllDataOfALaterRelease(String release, @TempDir Path home) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"d44a9946", "9dc8cae3"})
+    void opensAllDataOfALaterRelease(String release, @TempDir Path home) throws Exception {
         open("/former/data-of-" + release + ".zip", home, gateway -> {
             resumesSessionsOfMqtt5();
             deliversTheBacklogOfAGroup();

@@ -69,6 +69,11 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
         return publish(message, StoreArchive.idOfKey(key), mayBeStored, permit);
     }
 
+    @Override
+    public void checkSize(Message message) {
+        // a store has no limit of its own: it must take what maxPacketSizeInByte allows
+    }
+
     /** The store itself announces messages to other gateways, in the order of its logs. */
     @Override
     public boolean isAnnouncing(ClientId publisher) {

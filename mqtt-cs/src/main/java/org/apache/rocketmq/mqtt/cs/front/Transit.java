@@ -5,8 +5,8 @@ import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.apache.rocketmq.mqtt.cs.codec.PacketBoundaries;
-import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
+import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
 import org.apache.rocketmq.mqtt.cs.link.UnreadBytes;
 
 /** What the front keeps of a connection while no gateway reads it. Event loop only. */

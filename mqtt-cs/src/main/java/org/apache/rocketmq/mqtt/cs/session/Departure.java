@@ -253,8 +253,11 @@ final class Departure extends ChannelInboundHandlerAdapter {
         Payload seal = Ticket.sealOf(ticket);
         Duration patience = node.settings().restarts().moveTimeout();
         int large = isLarge() ? 1 : 0;
-node.meters().largeParks.addAndGet(large);
-handler.call(() -> ownership.park(changes, seal, patience).whenComplete((done, fault) -> node.meters().largeParks.addAndGet(-large)),
+        node.meters().largeParks.addAndGet(large);
+        handler.call(
+                () -> ownership
+                        .park(changes, seal, patience)
+                        .whenComplete((done, fault) -> node.meters().largeParks.addAndGet(-large)),
                 done -> parked(new FrontConnection.Handover(ticket, patience), seal),
                 this::notParked);
     }

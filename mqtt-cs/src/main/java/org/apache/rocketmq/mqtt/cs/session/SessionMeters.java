@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -30,8 +30,8 @@ public final class SessionMeters {
     final Gauge subscriptions;
     final Gauge leaving;
 
-/** Sessions that take several commands to park, and have not finished. */
-final AtomicInteger largeParks = new AtomicInteger();
+    /** Sessions that take several commands to park, and have not finished. */
+    final AtomicInteger largeParks = new AtomicInteger();
 
     private final Counter storeFailed;
     final Counter willFailed;
