@@ -50,7 +50,9 @@ public final class QueuePlacement {
     private final LongSupplier nanoClock;
     private final Meters.Counter entries;
     private final BusyQueues busy = new BusyQueues();
-    private final AtomicLong entriesWhileScarce = new AtomicLong();
+
+    /** None at first: a broker whose room is scarce from the start may have used its reserve. */
+    private final AtomicLong entriesBeforeWait = new AtomicLong();
 
     /** Queues that get their entries themselves. Their broker has them, or may create them. */
     private final Set<QueueAddress> ownQueues = ConcurrentHashMap.newKeySet();
@@ -83,7 +85,7 @@ public final class QueuePlacement {
         return now != LightQueueRoom.AMPLE
                 && !buckets.mayWrite()
                 && buckets.begin()
-                && (now == LightQueueRoom.NONE || entriesWhileScarce.get() >= ENTRIES_BEFORE_WAIT);
+                && (now == LightQueueRoom.NONE || entriesBeforeWait.get() <= 0);
     }
 
     /** Whether a message needs no {@link #prepare}. */
@@ -140,12 +142,20 @@ public final class QueuePlacement {
             return;
         }
         List<String> queues = named.indexOf(',') < 0 ? List.of(named) : List.of(named.split(",", -1));
-        if (!buckets.mayWrite() && room.get() != LightQueueRoom.AMPLE) {
-            entriesWhileScarce.addAndGet(queues.size());
+        if (!buckets.mayWrite()) {
+            countBeforeBuckets(queues.size());
         }
         LightQueueRoom now = buckets.mayWrite() ? room.get() : LightQueueRoom.AMPLE;
         for (String indexed : now == LightQueueRoom.AMPLE ? queues : useBuckets(broker, queues, now, properties)) {
             onUse.accept(indexed);
+        }
+    }
+
+    private void countBeforeBuckets(int added) {
+        if (room.get() != LightQueueRoom.AMPLE) {
+            entriesBeforeWait.addAndGet(-added);
+        } else if (entriesBeforeWait.get() != ENTRIES_BEFORE_WAIT) {
+            entriesBeforeWait.set(ENTRIES_BEFORE_WAIT);
         }
     }
 

@@ -83,6 +83,9 @@ final class QueuePlacementTest {
     @Test
     void waitsUntilNoReaderCanStillThinkThatBucketsAreUnused() {
         BucketUse reader = gateway();
+        room = LightQueueRoom.AMPLE;
+        indexed(QUIET);
+        room = LightQueueRoom.SCARCE;
         for (int i = 0; i < QueuePlacement.ENTRIES_BEFORE_WAIT; i++) {
             assertThat(placement.mustWait()).isFalse();
             assertThat(indexed(QUIET)).isEqualTo(QUIET);
@@ -167,7 +170,7 @@ final class QueuePlacementTest {
     }
 
     private void begin() {
-        assertThat(placement.mustWait()).isEqualTo(room == LightQueueRoom.NONE);
+        assertThat(placement.mustWait()).isTrue();
         delayed.run();
     }
 
