@@ -17,7 +17,7 @@ import org.apache.rocketmq.mqtt.cs.share.Distribution;
  * @param closeTimeout how long {@code close} waits for requests in progress
  * @param drainPerSecond connections closed per second when the gateway stops, so that the clients do not reconnect to
  *     the other nodes all at once; more if the close time-out is too short for this rate
- * @param metadataTimeout how long a CONNECT or UNSUBSCRIBE waits for the metadata before the connection is closed; a
+ * @param metadataTimeout how long an UNSUBSCRIBE waits for the metadata before the connection is closed; a
  *     SUBSCRIBE waits five times as long
  * @param takeoverTimeout how long a CONNECT waits until another node has closed the client's previous connection
  * @param sessionExpiry how long the metadata keeps the session of a client that is away

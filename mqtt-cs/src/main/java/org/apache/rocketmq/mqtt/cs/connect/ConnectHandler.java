@@ -313,11 +313,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         if (dialect.isMqtt5() && isTooLarge(new ConnAck(ReturnCode.ACCEPTED, false, answer).size())) {
             return;
         }
-        long longest = node.settings()
-                .metadataTimeout()
-                .plus(node.settings().takeoverTimeout())
-                .toNanos();
-        setTimeout(Math.min(nanosLeft(), longest));
+        setTimeout(nanosLeft());
         SessionOwnership requested = new SessionOwnership(
                 loop,
                 new ChannelOwner(channel),

@@ -77,7 +77,7 @@ public final class Takeovers implements RouteListener {
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
         this.dropped = meters.discard("takeover_forgotten");
         this.changesLost = meters.discard("takeover_changes");
-        this.unwritten = new UnwrittenChanges(settings.metadataTimeout().plus(timeout));
+        this.unwritten = new UnwrittenChanges(settings.connectTimeout());
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
     }
 

@@ -116,7 +116,7 @@ final class RejectedConnectTest {
         for (int i = 0; i < 6; i++) {
             TestClient client = gateway.open(THERE);
             client.send(connectAs("c", "yes", "secret"));
-            gateway.pass(Duration.ofSeconds(6));
+            gateway.pass(Duration.ofSeconds(10));
             assertThat(client.received()).containsExactly("CONNACK 3");
         }
         fakes.claims.open();

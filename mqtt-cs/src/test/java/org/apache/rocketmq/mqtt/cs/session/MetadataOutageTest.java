@@ -153,11 +153,23 @@ final class MetadataOutageTest {
     }
 
     @Test
+    void acceptsAClientWhoseClaimIsSlow() {
+        fakes.claims.shut();
+        TestClient client = gateway.open();
+        client.send(connect("c"));
+        gateway.pass(Duration.ofSeconds(9));
+        fakes.claims.open();
+        gateway.run();
+
+        assertThat(client.received()).containsExactly("CONNACK 0");
+    }
+
+    @Test
     void refusesNewClientsAfterATimeoutAndReleasesLateClaims() {
         fakes.claims.shut();
         TestClient client = gateway.open();
         client.send(connect("c"));
-        gateway.pass(PATIENCE.plusSeconds(1));
+        gateway.pass(Duration.ofSeconds(10));
 
         assertThat(client.received()).containsExactly("CONNACK 3");
         fakes.claims.open();

@@ -12,6 +12,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.client.MemberConnection.Lane;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,7 @@ final class LeaderCall<T> {
     private @Nullable Object fault;
 
     /** A request, the time after which another leader is searched for, and the time after which the call fails. */
-    record Request(RaftClientRequest.Type type, Message message, long slowMillis, long patienceMillis) {}
+    record Request(Lane lane, RaftClientRequest.Type type, Message message, long slowMillis, long patienceMillis) {}
 
     LeaderCall(LeaderTracker leaderTracker, Scheduler scheduler, Request request, Function<ByteBuffer, T> decoder) {
         this.leaderTracker = leaderTracker;
@@ -74,7 +75,7 @@ final class LeaderCall<T> {
             asked = member;
             askedAt = System.nanoTime();
         }
-        CompletionStage<RaftClientReply> unused = member.send(request.type(), request.message())
+        CompletionStage<RaftClientReply> unused = member.send(request.lane(), request.type(), request.message())
                 .whenComplete((reply, thrown) -> answered(member, reply, thrown));
     }
 

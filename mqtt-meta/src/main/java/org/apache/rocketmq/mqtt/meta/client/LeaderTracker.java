@@ -12,6 +12,7 @@ import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.client.MemberConnection.Lane;
 import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
 import org.apache.rocketmq.mqtt.meta.member.RaftMembers;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +99,8 @@ final class LeaderTracker implements AutoCloseable {
             }
             search.unanswered++;
         }
-        CompletionStage<RaftClientReply> unused = member.send(RaftClientRequest.readRequestType(true), LEADS)
+        CompletionStage<RaftClientReply> unused = member.send(
+                        Lane.STATE, RaftClientRequest.readRequestType(true), LEADS)
                 .whenComplete((reply, fault) -> {
                     if (reply != null && reply.isSuccess()) {
                         answered(

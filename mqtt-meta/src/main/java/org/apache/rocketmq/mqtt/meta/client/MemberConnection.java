@@ -2,7 +2,9 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -47,8 +49,16 @@ final class MemberConnection implements AutoCloseable {
     private final AtomicLong calls = new AtomicLong();
 
     // guarded by this
-    private @Nullable RaftClientRpc connection;
+    private final Map<Lane, RaftClientRpc> connections = new EnumMap<>(Lane.class);
     private boolean closed;
+
+    /** Each has its own socket, because the library handles the requests and answers of one in turn. */
+    enum Lane {
+        /** Entries and routes, with one request of each kind at a time. The lease and each CONNECT wait for them. */
+        STATE,
+        /** Thousands at once when a fleet subscribes, and some answers are large. */
+        QUERIES
+    }
 
     /** @param factory creates the connections to all members of a group */
     MemberConnection(String address, GroupResolver group, GrpcFactory factory, Executor closer) {
@@ -59,12 +69,13 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /** Sends a request. Fails with any exception of the library. A refusal of the member is a reply without success. */
-    CompletionStage<RaftClientReply> send(RaftClientRequest.Type type, Message message) {
-        return group.idFrom(peer.getAddress()).thenCompose(id -> send(id, type, message));
+    CompletionStage<RaftClientReply> send(Lane lane, RaftClientRequest.Type type, Message message) {
+        return group.idFrom(peer.getAddress()).thenCompose(id -> send(id, lane, type, message));
     }
 
-    private CompletionStage<RaftClientReply> send(RaftGroupId id, RaftClientRequest.Type type, Message message) {
-        RaftClientRpc rpc = connection();
+    private CompletionStage<RaftClientReply> send(
+            RaftGroupId id, Lane lane, RaftClientRequest.Type type, Message message) {
+        RaftClientRpc rpc = connection(lane);
         if (rpc == null) {
             return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
         }
@@ -83,22 +94,23 @@ final class MemberConnection implements AutoCloseable {
         });
     }
 
-    private synchronized @Nullable RaftClientRpc connection() {
+    private synchronized @Nullable RaftClientRpc connection(Lane lane) {
+        RaftClientRpc connection = connections.get(lane);
         if (connection == null && !closed) {
             RaftProperties properties = new RaftProperties();
             RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TIMEOUT);
             connection = factory.newRaftClientRpc(clientId, properties);
             connection.addRaftPeers(List.of(peer));
+            connections.put(lane, connection);
         }
         return connection;
     }
 
     private void drop(RaftClientRpc old) {
         synchronized (this) {
-            if (connection != old) {
+            if (!connections.values().remove(old)) {
                 return;
             }
-            connection = null;
         }
         try {
             closer.execute(() -> {
@@ -115,14 +127,12 @@ final class MemberConnection implements AutoCloseable {
 
     @Override
     public void close() {
-        RaftClientRpc last;
+        List<RaftClientRpc> last;
         synchronized (this) {
             closed = true;
-            last = connection;
+            last = List.copyOf(connections.values());
         }
-        if (last != null) {
-            drop(last);
-        }
+        last.forEach(this::drop);
     }
 
     @Override

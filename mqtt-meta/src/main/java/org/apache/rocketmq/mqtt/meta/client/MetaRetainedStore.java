@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Origin;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -14,23 +15,27 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Result;
 import org.jspecify.annotations.Nullable;
 
-/** Stores retained messages in the metadata, with one command or query for each call. Safe for any thread. */
-record MetaRetainedStore(MetaOperations meta, String node, NodeLease lease) implements RetainedStore {
+/** Stores retained messages in the metadata. Safe for any thread. */
+record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, RetainedLookups lookups)
+        implements RetainedStore {
 
     @Override
     public CompletionStage<Long> put(Message message, Origin origin) {
         // While features are held, members of an earlier release may apply the entry. They give such a message no
         // revision.
         if (origin instanceof Origin.Backend backend && (backend.isStored() || !lease.offers(Feature.SENT_AHEAD))) {
-            return meta.done(new Command.Retain(node, message, backend.storedAtMillis(), origin, false))
+            return meta.done(new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false))
                     .thenApply(outcome -> 0L);
         }
-        return meta.done(new Command.Retain(node, message, System.currentTimeMillis(), origin, true))
+        return meta.done(new Command.Retain(nodes.self(), message, System.currentTimeMillis(), origin, true))
                 .thenApply(outcome -> ((Result.Retained) outcome.result()).revision());
     }
 
     @Override
     public CompletionStage<Page> find(TopicFilter filter, @Nullable TopicName after, int maxBytes) {
+        if (after == null && !filter.hasWildcard() && nodes.allSupport(Feature.FLEETS)) {
+            return lookups.find(filter);
+        }
         return meta.ask(new Query.FindRetained(filter, after, maxBytes, true, true))
                 .thenApply(answer -> ((Answer.RetainedPage) answer).page());
     }

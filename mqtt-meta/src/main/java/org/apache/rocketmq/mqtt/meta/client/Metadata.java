@@ -85,7 +85,8 @@ public final class Metadata implements AutoCloseable {
         this.routes = new MetaRouteTable(
                 meta, replica, lease, node, timing.routeGrace().toMillis(), scheduler);
         this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
-        this.retained = new SharedRetainedReads(new MetaRetainedStore(meta, node, lease), scheduler::after);
+        this.retained = new SharedRetainedReads(
+                new MetaRetainedStore(meta, nodes, lease, new RetainedLookups(meta::ask)), scheduler::after);
         this.clients = new MetaClientDirectory(meta, timing.sessionExpiry().toMillis(), scheduler);
         this.bookmarks = new MetaBookmarks(meta, node, lease::incarnation);
         this.access = new MetaAccessStore(meta, nodes);

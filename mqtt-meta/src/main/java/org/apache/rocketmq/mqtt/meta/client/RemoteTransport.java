@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
 import org.apache.rocketmq.mqtt.common.tls.TlsIdentity;
 import org.apache.rocketmq.mqtt.meta.client.LeaderCall.Request;
+import org.apache.rocketmq.mqtt.meta.client.MemberConnection.Lane;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects to members in other processes. All requests go to the leader, over one connection for each member. An entry
+ * Connects to members in other processes. All requests go to the leader. An entry
  * may be sent twice, but the state applies it once. Owns the connections and the thread {@code mqtt-meta-closer}, which
  * closes failed ones.
  */
@@ -135,7 +136,11 @@ final class RemoteTransport implements Transport {
     public CompletionStage<Reply> write(byte[] entry) {
         return call(
                 new Request(
-                        RaftClientRequest.writeRequestType(), RaftMembers.message(entry), SLOW_MILLIS, WRITE_MILLIS),
+                        Lane.STATE,
+                        RaftClientRequest.writeRequestType(),
+                        RaftMembers.message(entry),
+                        SLOW_MILLIS,
+                        WRITE_MILLIS),
                 MetaCodec.REPLY::decode);
     }
 
@@ -159,7 +164,8 @@ final class RemoteTransport implements Transport {
 
     private static Request read(MemberRequest request, long slowMillis, long patienceMillis) {
         Message message = RaftMembers.message(MemberRequest.CODEC.encode(request));
-        return new Request(RaftClientRequest.readRequestType(), message, slowMillis, patienceMillis);
+        Lane lane = request instanceof MemberRequest.RunQuery ? Lane.QUERIES : Lane.STATE;
+        return new Request(lane, RaftClientRequest.readRequestType(), message, slowMillis, patienceMillis);
     }
 
     private <T> CompletionStage<T> call(Request request, Function<ByteBuffer, T> decoder) {

@@ -20,6 +20,9 @@ public sealed interface Answer {
     /** @param page page with revision 0 if the query did not ask for revisions */
     record RetainedPage(Page page) implements Answer {}
 
+    /** One page for each of the first topics of the query. */
+    record RetainedPages(List<Page> pages) implements Answer {}
+
     record BookmarkValues(Map<String, Long> values) implements Answer {}
 
     record AccessPage(List<AccessStore.Row> rows) implements Answer {}

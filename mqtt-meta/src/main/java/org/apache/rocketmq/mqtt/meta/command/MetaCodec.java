@@ -253,6 +253,7 @@ public final class MetaCodec {
             .add(14, Query.ReadAccessLog.class, I64)
             .add(15, Query.ListQuotas.class, TEXT.optional(), TEXT.optional(), SMALL)
             .add(16, Query.QuotaRefusals.class)
+            .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);
@@ -296,6 +297,10 @@ public final class MetaCodec {
                     record(AccessStore.Log.class, ACCESS_WRITE.list().optional(), NUMBER, NUMBER))
             .add(13, Answer.QuotaPage.class, record(Quotas.Page.class, QUOTA_USE.list(), TEXT.optional()))
             .add(14, Answer.QuotaRefusals.class, QUOTA_REFUSAL.list())
+            .add(
+                    15,
+                    Answer.RetainedPages.class,
+                    page(message(NUMBER, PROPERTIES), NUMBER).list())
             .versionedCodec();
 
     public static final Codec<Entry> ENTRY =

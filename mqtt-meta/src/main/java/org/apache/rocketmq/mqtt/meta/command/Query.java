@@ -20,6 +20,9 @@ public sealed interface Query {
             TopicFilter filter, @Nullable TopicName after, int maxBytes, boolean numbered, boolean hasProperties)
             implements Query {}
 
+    /** Returns {@link Answer.RetainedPages} for filters without wildcards. It ends after {@code maxBytes} of messages. */
+    record FindRetainedTopics(List<TopicFilter> topics, int maxBytes) implements Query {}
+
     /** Returns {@link Answer.BookmarkValues}. */
     record LoadBookmarks(String prefix) implements Query {}
 

@@ -337,7 +337,8 @@ final class MetaStateMachine extends BaseStateMachine {
             return readers.search(() -> live.search(find));
         }
         // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
-        return query instanceof Query.FindRetained && live.hasNoRetained()
+        boolean isOfRetained = query instanceof Query.FindRetained || query instanceof Query.FindRetainedTopics;
+        return isOfRetained && live.hasNoRetained()
                 ? CompletableFuture.supplyAsync(() -> answer(query), Runnable::run)
                 : readers.answer(() -> answer(query));
     }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.RetainedStore.Page;
@@ -28,6 +29,8 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
     Answer answer(Query query) {
         if (query instanceof Query.FindRetained find) {
             return get(find);
+        } else if (query instanceof Query.FindRetainedTopics find) {
+            return getAll(find);
         } else if (query instanceof Query.LoadBookmarks load) {
             return bookmarks(load.prefix());
         } else if (query instanceof Query.FindAccess find) {
@@ -64,14 +67,30 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
     }
 
     /** Filters with wildcards need a {@link WildcardSearch}. */
-    private Answer get(Query.FindRetained find) {
+    private Answer.RetainedPage get(Query.FindRetained find) {
         byte[] topic = Keys.of(find.filter().value());
         RetainedRow row = find.after() == null ? store.get(Table.RETAINED, topic) : null;
         return page(row == null ? List.of() : List.of(row.message(topic)), null, find, head);
     }
 
+    private Answer getAll(Query.FindRetainedTopics find) {
+        List<Page> pages = new ArrayList<>();
+        long bytes = 0;
+        for (TopicFilter topic : find.topics()) {
+            Page page = get(new Query.FindRetained(topic, null, find.maxBytes(), true, true))
+                    .page();
+            pages.add(page);
+            bytes += page.messages().isEmpty() ? 0 : page.messages().get(0).weight();
+            if (bytes >= find.maxBytes()) {
+                break;
+            }
+        }
+        return new Answer.RetainedPages(pages);
+    }
+
     /** The rows can be newer than the header. */
-    static Answer page(List<Message> found, @Nullable TopicName next, Query.FindRetained find, StateHeader head) {
+    static Answer.RetainedPage page(
+            List<Message> found, @Nullable TopicName next, Query.FindRetained find, StateHeader head) {
         long newest = found.stream().mapToLong(Message::revision).reduce(head.epoch, Math::max);
         List<Message> readable = find.hasProperties()
                 ? found

@@ -118,6 +118,7 @@ final class MetaCodecTest {
                 new Query.FindRetained(new TopicFilter("a/+/#"), new TopicName("a/b"), 1, false, false),
                 new Query.FindRetained(new TopicFilter("a/+/#"), null, 1, true, false),
                 new Query.FindRetained(new TopicFilter("a/+/#"), null, 1, true, true),
+                new Query.FindRetainedTopics(List.of(new TopicFilter("a"), new TopicFilter("b")), 9),
                 new Query.LoadBookmarks(""),
                 new Query.LoadBookmarks("feed/"),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1),
@@ -160,6 +161,7 @@ final class MetaCodecTest {
                 new Answer.RetainedPage(new Page(
                         List.of(samples.message().withRevision(7), samples.message()), new TopicName("t"), 1L << 40)),
                 new Answer.RetainedPage(new Page(List.of(), null, 0)),
+                new Answer.RetainedPages(List.of(new Page(List.of(), null, 3), new Page(List.of(), null, 4))),
                 new Answer.BookmarkValues(Map.of("a", 1L, "b", Long.MAX_VALUE)),
                 new Answer.RouteDelta(true, List.of(row), 4, new RouteRow.Cursor(4, row), 9, true, false, null),
                 new Answer.RouteDelta(false, List.of(), 4, null, 4, false, false, clusterState),
@@ -296,9 +298,9 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..16)");
+                .hasMessage("query tag: 77 (expected: 1..17)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
-                .hasMessage("answer tag: 0 (expected: 1..14)");
+                .hasMessage("answer tag: 0 (expected: 1..15)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
                 .hasMessage("result tag: 99 (expected: 1..14)");
     }
