@@ -99,7 +99,8 @@ heap_options() {
 common_options() {
     case $(heap_options "$1") in
         *GC*) ;; # Java refuses to start with two collectors
-        *) printf '%s' "-XX:+UseG1GC " ;;
+        # What survives two collections belongs to a session. Copying it 15 times would only lengthen the pauses, in which no message moves.
+        *) printf '%s' "-XX:+UseG1GC -XX:MaxGCPauseMillis=50 -XX:MaxTenuringThreshold=1 " ;;
     esac
     printf '%s' "-XX:+ExitOnOutOfMemoryError -Dfile.encoding=UTF-8 -Dio.netty.allocator.type=pooled -Dfastjson2.parser.safeMode=true"
     # For a faster start: Netty would load the flight recorder, and calendars a second set of locales.

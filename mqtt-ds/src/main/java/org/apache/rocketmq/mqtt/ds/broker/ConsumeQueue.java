@@ -21,7 +21,7 @@ public interface ConsumeQueue {
         return queue -> new ConsumeQueue() {
             @Override
             public CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max) {
-                return calls.pull(queue, filter, offset, max, holdMillis);
+                return calls.pullTogether(queue, filter, offset, max, holdMillis);
             }
 
             @Override

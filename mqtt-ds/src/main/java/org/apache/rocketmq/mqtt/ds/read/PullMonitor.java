@@ -21,6 +21,7 @@ final class PullMonitor {
     private @Nullable Pull current;
     private boolean checkPlanned;
     private boolean paused;
+private boolean arrivedSincePull;
     private long latest = -1;
     private long latestUrgent = -1;
     private long readTo = -1;
@@ -43,6 +44,7 @@ final class PullMonitor {
     /** Begins a pull. It replaces the current one, whose result is then ignored. */
     synchronized Pull begin() {
         current = new Pull();
+arrivedSincePull = false;
         return current;
     }
 
@@ -98,6 +100,7 @@ final class PullMonitor {
             latestUrgent = urgent ? Math.max(latestUrgent, position) : latestUrgent;
         }
         arrivedMeanwhile = reading;
+arrivedSincePull = true;
         if (startIfIdle()) {
             paused = !urgent;
             return urgent ? Next.PULL : Next.PAUSE;
@@ -135,7 +138,10 @@ final class PullMonitor {
         return waited;
     }
 
-    synchronized boolean isAnyUnread() {
+    /** Whether all announced messages are read, and nothing has arrived since the last pull began. */
+synchronized boolean isQuiet() { return !arrivedSincePull && !isAnyUnread(); }
+
+synchronized boolean isAnyUnread() {
         return latest > readTo;
     }
 

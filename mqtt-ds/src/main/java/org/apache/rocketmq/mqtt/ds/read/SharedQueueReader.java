@@ -89,7 +89,9 @@ final class SharedQueueReader implements SharedQueue {
     /** The next entries are probably in many other queues, too. */
     private boolean sharesEntries;
 
-    /** The end of the queue at the first read; -1 before it. */
+    /** The last pull has reached the end of a bucket, where the next one would not be held. */
+private boolean rests;
+/** The end of the queue at the first read; -1 before it. */
     private long backlogEnd = -1;
 
     /** About how many messages before that end are not read yet. */
@@ -199,7 +201,7 @@ final class SharedQueueReader implements SharedQueue {
                 && reader.queue().broker().queuePulls().hasWaiting()) {
             stepAfterPause(pauses + 1);
         } else if (monitor.endPause(System.nanoTime())) {
-            step();
+if (rests && monitor.isQuiet()) { stopOrContinue(); } else { step(); }
         }
     }
 
@@ -547,7 +549,7 @@ final class SharedQueueReader implements SharedQueue {
             readsWithMessages.incrementAndGet();
         }
         // Without a held pull, only a pause keeps the window until the subscribers have read it.
-        boolean rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
+        rests = hasMessages && isAtEnd && reader.queue().expectsBucket();
         if (!closed && !needsMessages && !window.isCatchingUp() && (rests ? monitor.rest() : monitor.pause())) {
             stepAfterPause(1);
         } else {

@@ -24,7 +24,7 @@ final class SharedRetainedReads implements RetainedStore {
     /** Each read copies its page several times, so callers gather for a moment after a large one. */
     private static final int LARGE_BYTES = 256 << 10;
 
-    private static final long GATHER_MILLIS = 250;
+    private static final long GATHER_MILLIS = 1_000;
 
     private final RetainedStore store;
     private final BiConsumer<Long, Runnable> timer;
