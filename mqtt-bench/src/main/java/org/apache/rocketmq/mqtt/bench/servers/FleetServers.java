@@ -106,10 +106,14 @@ public final class FleetServers implements AutoCloseable {
         List<Integer> ports = FreePorts.find(2);
         String address = HOST + ":" + ports.get(0);
         Map<String, String> variables = Map.of(
-                "MQTT_SELF_ADDRESS", address,
-                "MQTT_MEMBERS_ADDRESS", address,
-"MQTT_META_JAVA_OPTS", "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE,
-                "MQTT_META_EXPORTER_PORT", ports.get(1).toString());
+                "MQTT_SELF_ADDRESS",
+                address,
+                "MQTT_MEMBERS_ADDRESS",
+                address,
+                "MQTT_META_JAVA_OPTS",
+                "-Xms128m -Xmx512m" + Processes.NO_ARCHIVE,
+                "MQTT_META_EXPORTER_PORT",
+                ports.get(1).toString());
         processes.startScript("meta", "meta", scripts.resolve("meta.sh"), variables);
         return address;
     }

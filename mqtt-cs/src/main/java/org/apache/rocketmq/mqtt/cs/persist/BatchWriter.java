@@ -183,7 +183,7 @@ final class BatchWriter implements SessionWriter {
         List<SessionChange> changes = current.changes();
         PortCall.call(
                 owner,
-                () -> timer.store.writeTaken(claim, changes),
+                () -> timer.write(claim, changes),
                 refused -> {
                     notTaken.addAll(refused);
                     written();

@@ -2,16 +2,18 @@
 package org.apache.rocketmq.mqtt.cs.persist;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
 /**
@@ -20,10 +22,17 @@ import org.apache.rocketmq.mqtt.cs.SessionOwner;
  */
 public final class CommitTimer implements Runnable {
 
+    /** A broadcast changes thousands of sessions at once. A write of QoS 2 waits for one step of them, not for all. */
+    private static final int MIN_STEP = 100;
+
+    private static final int MAX_STEPS = 10;
+
     final SessionStore store;
     final EventExecutor loop;
     final ConnectSettings settings;
     private final Set<BatchWriter> waiting = new LinkedHashSet<>();
+    private final Set<BatchWriter> due = new LinkedHashSet<>();
+    private CompletionStage<?> lastWrite = CompletableFuture.completedStage(null);
 
     public CommitTimer(SessionStore store, EventExecutor loop, ConnectSettings settings) {
         this.store = store;
@@ -52,8 +61,27 @@ public final class CommitTimer implements Runnable {
 
     @Override
     public void run() {
-        List<BatchWriter> due = new ArrayList<>(waiting);
+        due.addAll(waiting);
         waiting.clear();
-        due.forEach(BatchWriter::writeNow);
+        writeInSteps(Math.max(MIN_STEP, due.size() / MAX_STEPS));
+    }
+
+    private void writeInSteps(int step) {
+        List<BatchWriter> next = due.stream().limit(step).toList();
+        next.forEach(due::remove);
+        next.forEach(BatchWriter::writeNow);
+        if (!due.isEmpty()) {
+            CompletionStage<?> unused =
+                    lastWrite.whenComplete((done, fault) -> PortCall.execute(loop, () -> writeInSteps(step)));
+        }
+    }
+
+    CompletionStage<Set<Integer>> write(Claim claim, List<SessionChange> changes) {
+        CompletionStage<Set<Integer>> written = store.writeTaken(claim, changes);
+        if (changes.stream()
+                .noneMatch(SessionChange.Subscribed.class::isInstance)) { // that also waits for other gateways
+            lastWrite = written;
+        }
+        return written;
     }
 }

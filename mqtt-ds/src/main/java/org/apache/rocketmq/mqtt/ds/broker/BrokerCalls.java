@@ -32,7 +32,7 @@ public final class BrokerCalls {
     private final KeyIndex keys;
     private final ReplyCalls replies;
     private final SendCalls sends;
-private final SharedPulls sharedPulls = new SharedPulls();
+    private final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
     final PulledBlocks blocks = new PulledBlocks();
@@ -99,16 +99,22 @@ private final SharedPulls sharedPulls = new SharedPulls();
     }
 
     /** Like a held {@link #pull}, but the answer may be that to the same request of another reader. */
-CompletionStage<PullResponse> pullTogether(QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-Broker broker = queue.broker();
-Replica server = broker.forPulls();
-if (holdMillis == 0 || !server.isMaster()) { return pull(queue, filter, offset, max, holdMillis); }
-PullFilter supported = supported(filter, broker);
-return sharedPulls.join(new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
-() -> request(server, queue, supported, offset, max, holdMillis)).thenApply(response -> pulled(queue, server, offset, response));
-}
+    CompletionStage<PullResponse> pullTogether(
+            QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
+        Broker broker = queue.broker();
+        Replica server = broker.forPulls();
+        if (holdMillis == 0 || !server.isMaster()) {
+            return pull(queue, filter, offset, max, holdMillis);
+        }
+        PullFilter supported = supported(filter, broker);
+        return sharedPulls
+                .join(
+                        new SharedPulls.Pull(server, broker.logGeneration(), queue, supported, offset, max),
+                        () -> request(server, queue, supported, offset, max, holdMillis))
+                .thenApply(response -> pulled(queue, server, offset, response));
+    }
 
-/** Reads a queue from the master, or from one slave while the master is down. */
+    /** Reads a queue from the master, or from one slave while the master is down. */
     public CompletionStage<PullResponse> pullLatest(QueueAddress queue, long offset, int max, long holdMillis) {
         return pullFrom(queue.broker().forPulls(), queue, PullFilter.ALL, offset, max, holdMillis);
     }
@@ -127,17 +133,23 @@ return sharedPulls.join(new SharedPulls.Pull(server, broker.logGeneration(), que
 
     private CompletionStage<PullResponse> pullFrom(
             Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-        return request(server, queue, supported(filter, queue.broker()), offset, max, holdMillis).thenApply(response -> pulled(queue, server, offset, response));
-}
+        return request(server, queue, supported(filter, queue.broker()), offset, max, holdMillis)
+                .thenApply(response -> pulled(queue, server, offset, response));
+    }
 
-private static PullFilter supported(PullFilter filter, Broker broker) {
-return filter.isSql() && !broker.capabilities().filtersByProperty() ? PullFilter.ALL : filter;
-}
+    private static PullFilter supported(PullFilter filter, Broker broker) {
+        return filter.isSql() && !broker.capabilities().filtersByProperty() ? PullFilter.ALL : filter;
+    }
 
-private CompletionStage<RemotingCommand> request(Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
-return connections.read(server, queue.broker(), RequestCode.PULL_MESSAGE, RequestHeaders.pull(queue.topic(), queue.queueId(), filter, offset, max, holdMillis),
-holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
-}
+    private CompletionStage<RemotingCommand> request(
+            Replica server, QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
+        return connections.read(
+                server,
+                queue.broker(),
+                RequestCode.PULL_MESSAGE,
+                RequestHeaders.pull(queue.topic(), queue.queueId(), filter, offset, max, holdMillis),
+                holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
+    }
 
     private static PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
         PullResponse.Outcome outcome = switch (response.getCode()) {

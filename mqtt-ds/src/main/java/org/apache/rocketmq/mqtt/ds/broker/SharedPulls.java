@@ -1,31 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import java.util.concurrent.ConcurrentHashMap;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+
 /**
  * Lets readers that wait at the same offset of a consume queue share one held pull. Each queue of a parent topic has two
  * readers, and a broker with default settings would send each message to both. Thread-safe.
  */
 final class SharedPulls {
-private final Map<Pull, CompletableFuture<RemotingCommand>> held = new ConcurrentHashMap<>();
+    private final Map<Pull, CompletableFuture<RemotingCommand>> held = new ConcurrentHashMap<>();
 
-record Pull(Replica server, long logGeneration, QueueAddress queue, PullFilter filter, long offset, int max) {}
+    record Pull(Replica server, long logGeneration, QueueAddress queue, PullFilter filter, long offset, int max) {}
 
-/** Each caller decodes the answer for itself, because handlers change the messages. */
-CompletionStage<RemotingCommand> join(Pull pull, Supplier<CompletionStage<RemotingCommand>> request) {
-CompletableFuture<RemotingCommand> own = new CompletableFuture<>();
-CompletableFuture<RemotingCommand> earlier = held.putIfAbsent(pull, own);
-if (earlier != null) { return earlier; }
-Stages.start(request, Runnable::run).whenComplete((response, fault) -> {
-held.remove(pull, own);
-if (fault == null) { own.complete(response); } else { own.completeExceptionally(fault); }
-});
-return own;
-}
+    /** Each caller decodes the answer for itself, because handlers change the messages. */
+    CompletionStage<RemotingCommand> join(Pull pull, Supplier<CompletionStage<RemotingCommand>> request) {
+        CompletableFuture<RemotingCommand> own = new CompletableFuture<>();
+        CompletableFuture<RemotingCommand> earlier = held.putIfAbsent(pull, own);
+        if (earlier != null) {
+            return earlier;
+        }
+        Stages.start(request, Runnable::run).whenComplete((response, fault) -> {
+            held.remove(pull, own);
+            if (fault == null) {
+                own.complete(response);
+            } else {
+                own.completeExceptionally(fault);
+            }
+        });
+        return own;
+    }
 }

@@ -21,7 +21,7 @@ final class PullMonitor {
     private @Nullable Pull current;
     private boolean checkPlanned;
     private boolean paused;
-private boolean arrivedSincePull;
+    private boolean arrivedSincePull;
     private long latest = -1;
     private long latestUrgent = -1;
     private long readTo = -1;
@@ -44,7 +44,7 @@ private boolean arrivedSincePull;
     /** Begins a pull. It replaces the current one, whose result is then ignored. */
     synchronized Pull begin() {
         current = new Pull();
-arrivedSincePull = false;
+        arrivedSincePull = false;
         return current;
     }
 
@@ -100,7 +100,7 @@ arrivedSincePull = false;
             latestUrgent = urgent ? Math.max(latestUrgent, position) : latestUrgent;
         }
         arrivedMeanwhile = reading;
-arrivedSincePull = true;
+        arrivedSincePull = true;
         if (startIfIdle()) {
             paused = !urgent;
             return urgent ? Next.PULL : Next.PAUSE;
@@ -139,9 +139,11 @@ arrivedSincePull = true;
     }
 
     /** Whether all announced messages are read, and nothing has arrived since the last pull began. */
-synchronized boolean isQuiet() { return !arrivedSincePull && !isAnyUnread(); }
+    synchronized boolean isQuiet() {
+        return !arrivedSincePull && !isAnyUnread();
+    }
 
-synchronized boolean isAnyUnread() {
+    synchronized boolean isAnyUnread() {
         return latest > readTo;
     }
 

@@ -90,8 +90,8 @@ final class SharedQueueReader implements SharedQueue {
     private boolean sharesEntries;
 
     /** The last pull has reached the end of a bucket, where the next one would not be held. */
-private boolean rests;
-/** The end of the queue at the first read; -1 before it. */
+    private boolean rests;
+    /** The end of the queue at the first read; -1 before it. */
     private long backlogEnd = -1;
 
     /** About how many messages before that end are not read yet. */
@@ -201,7 +201,11 @@ private boolean rests;
                 && reader.queue().broker().queuePulls().hasWaiting()) {
             stepAfterPause(pauses + 1);
         } else if (monitor.endPause(System.nanoTime())) {
-if (rests && monitor.isQuiet()) { stopOrContinue(); } else { step(); }
+            if (rests && monitor.isQuiet()) {
+                stopOrContinue();
+            } else {
+                step();
+            }
         }
     }
 
