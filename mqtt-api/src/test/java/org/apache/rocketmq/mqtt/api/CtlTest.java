@@ -76,6 +76,20 @@ final class CtlTest {
     }
 
     @Test
+    void saysThatAListIsEmptyWithoutChangingTheOutputForScripts() {
+        assertThat(run("groups", "list")).isZero();
+        assertThat(printed().lines()).containsExactly("id");
+        assertThat(messages.toString(StandardCharsets.UTF_8).lines()).containsExactly("mqttctl: none found");
+
+        assertThat(run("groups", "list", "-o", "json")).isZero();
+        assertThat(printed().lines()).containsExactly("[]");
+        assertThat(messages.size()).isZero();
+
+        assertThat(run("clients", "list")).isZero();
+        assertThat(messages.size()).isZero();
+    }
+
+    @Test
     void saysInWordsWhyAClientIsRefused() {
         gateway.refusals.add(new RefusedConnection("boiler\u202E", "192.0.2.7", RefusalReason.WRONG_PASSWORD, ""));
 

@@ -23,6 +23,7 @@ public final class Ctl {
     static final int WRONG_USAGE = 64;
 
     private static final int MAX_PAGE = 1_000;
+    private static final String NONE_FOUND = "mqttctl: none found";
 
     private final ApiClient api;
     private final Login login;
@@ -158,7 +159,7 @@ public final class Ctl {
             Printer printer = new Printer(out);
             printer.object(shown);
             if (shown.size() == 1 && shown.get("items") instanceof JsonArray items && items.isEmpty()) {
-                messages.println("mqttctl: none found");
+                messages.println(NONE_FOUND);
             }
             switch (command.addition()) {
                 case NONE, OTHER_GATEWAYS, MARKS, ONE_PAGE, ONLY_TEXT -> {}
@@ -213,6 +214,9 @@ public final class Ctl {
         if (arguments.output().equals("table")) {
             Printer printer = new Printer(out);
             printer.table(all, arguments.command().columns());
+            if (all.isEmpty()) { // the heading stays, for scripts that skip the first line
+                messages.println(NONE_FOUND);
+            }
             RecentEvents.printDenials(answer.body(), printer);
             if (arguments.command().addition() == Command.Addition.MARKS) {
                 printer.section(
