@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.MemoryMetadata;
 import org.apache.rocketmq.mqtt.common.internal.MemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
-import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.ClientEvents;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
@@ -26,6 +26,8 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
+import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
 import org.apache.rocketmq.mqtt.cs.net.MqttServer;
 import org.apache.rocketmq.mqtt.cs.warmup.WarmUpClient;
@@ -111,8 +113,12 @@ public final class WarmUp {
                         meters)) {
             store.eventLoops().use(loops.group(), SocketIo.CHANNEL);
             store.start(STEP_TIMEOUT);
-            try (MqttServer server =
-                    new MqttServer(serverSettings(), ports(store, routes, metadata, node, pauses, meters), loops)) {
+            try (MqttServer server = new MqttServer(
+                    serverSettings(),
+                    ports(store, routes, metadata, node, pauses, meters),
+                    loops,
+                    devices(store),
+                    AutoSubscriptions.NONE)) {
                 server.start();
                 WarmUpClient.exchange(server.address(), ROUNDS, done);
                 done.complete(null);
@@ -166,6 +172,18 @@ public final class WarmUp {
                 .build();
     }
 
+    /** Each message passes the admission, so it has the class of the real one. */
+    private static DevicePorts devices(DataServer store) {
+        DevicePorts none = DevicePorts.NONE;
+        return new DevicePorts(
+                none.delays(),
+                none.receipts(),
+                none.replays(),
+                none.replies(),
+                none.quotas(),
+                store.topicAdmission(none.quotas()));
+    }
+
     private static Ports ports(
             DataServer store,
             MemoryRoutes routes,
@@ -182,7 +200,7 @@ public final class WarmUp {
                 metadata,
                 store.retries(),
                 credentials -> CompletableFuture.completedStage(new Authenticator.Accepted("")),
-                Authorizer.OPEN,
+                RuleAuthorizer.open(null, true, meters), // with another class, the JVM would discard the compiled code
                 meters,
                 new NoPeers(),
                 node,

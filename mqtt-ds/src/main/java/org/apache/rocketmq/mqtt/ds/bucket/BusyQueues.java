@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.CRC32C;
 
 /**
  * Finds the light queues with many messages among millions, in fixed memory. The queues of a slot compete for it: a message
@@ -42,8 +40,10 @@ final class BusyQueues {
     }
 
     private static long fingerprintOf(String queue) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(queue.getBytes(StandardCharsets.UTF_8));
-        return ((long) queue.hashCode() << Integer.SIZE) | checksum.getValue();
+        long hash = 0xCBF29CE484222325L; // FNV-1a, which needs no copy of the name
+        for (int i = 0; i < queue.length(); i++) {
+            hash = (hash ^ queue.charAt(i)) * 0x100000001B3L;
+        }
+        return hash;
     }
 }
