@@ -180,8 +180,9 @@ final class GatewayStartTest {
 
         assertThat(refused.exitStatus()).isEqualTo(2);
         assertThat(refused)
-                .hasMessage(rules
-                        + ":2: topic=b (expected: publish, subscribe, both, replay, join, consume, purge or delete)");
+                .hasMessage(
+                        rules
+                                + ":2: topic=b (expected: publish, subscribe, both, partial, replay, join, consume, purge or delete)");
     }
 
     @Test

@@ -39,7 +39,7 @@ final class CheckRulesTest {
 
         assertThat(output.text())
                 .contains(
-                        "acl.conf:2: all (expected: publish, subscribe, both, replay, join, consume, purge or delete)");
+                        "acl.conf:2: all (expected: publish, subscribe, both, partial, replay, join, consume, purge or delete)");
         assertThat(output.status()).isEqualTo(2);
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import java.io.EOFException;
 import java.io.IOException;
@@ -242,6 +243,77 @@ final class EveryWayTest extends AccessFixture {
         assertThat(asked.join().body()).contains("genuine");
     }
 
+    private void withholdSecret() {
+        rules("deny both user=" + USER + " topic=" + secret, "deny subscribe filter=+/#", "allow partial");
+    }
+
+    @Test
+    void partialSubscription() throws Exception {
+        service.retain(secret, PAYLOAD);
+        service.retain(open, "kept");
+        withholdSecret();
+        PacketClient device = subscribed(connect(USER), secret, all);
+        assertThat(device.receive().text()).endsWith("kept");
+
+        for (String filter : List.of(
+                "$share/g/" + all,
+                "$oshare/g/" + all,
+                "$queue/" + all,
+                "$s/earliest/" + all,
+                "$SYS/brokers/#",
+                "+/#")) {
+            assertThat(device.subscribe(filter, 1)).as(filter).isEqualTo(REFUSED);
+        }
+        declareQueue();
+        assertRefused(() -> amqp(USER).basicGet(id, true));
+        service.publish(secret, PAYLOAD);
+        assertGetsNothing(device);
+
+        String check = "/rules/decision?client=c&action=subscribe&user=" + USER + "&topic=";
+        assertThat(admin("GET", check + all.replace("#", "%23"), "").toString()).contains("Allowed", "allow partial");
+        assertThat(admin("GET", check + secret, "").toString()).contains("Denied", "gets no messages");
+    }
+
+    @Test
+    void partialSubscriptionFollowsTheRules() throws Throwable {
+        PacketClient device = subscribed(connect(USER), all, "$share/g/" + secret);
+
+        counted(denied("resume"), this::withholdSecret); // ends the membership
+        service.publish(secret, PAYLOAD);
+        assertGetsNothing(device);
+
+        rules();
+        service.publish(secret, "allowed");
+        assertThat(device.receiveUntil(text -> text.endsWith("allowed"))).hasSize(1);
+    }
+
+    @Test
+    void partialSubscriptionOfAStoredSession() throws Exception {
+        service.retain(secret, PAYLOAD);
+        PacketClient device = subscribed(stored(USER, "CONNACK 0"), all);
+        assertThat(device.receive().text()).contains("retained");
+        service.publish(secret, PAYLOAD);
+        assertThat(device.receive().text()).endsWith(PAYLOAD);
+        device.leave();
+        service.publish(secret, PAYLOAD);
+
+        withholdSecret();
+
+        assertGetsNothing(stored(USER, "CONNACK session present 0"));
+    }
+
+    @Test
+    void partialSubscriptionOfAnotherUser() throws Exception {
+        rules("allow both topic=" + all.replace("#", "%u"), "allow partial", "deny both");
+        subscribed(stored(SERVICE, "CONNACK 0"), all).leave();
+        PacketClient clean = socket(gateway);
+        assertThat(clean.begin(id + "-clean", SERVICE, PASSWORD)).isEqualTo("CONNACK 0");
+        subscribed(clean, all);
+
+        assertForeign(id);
+        assertForeign(id + "-clean");
+    }
+
     private void assertForeign(String client) throws IOException {
         for (GatewayUnderTest at : List.of(gateway, other)) {
             assertThat(socket(at).resume(client, USER, PASSWORD)).isEqualTo("CONNACK 5");
@@ -401,6 +473,29 @@ final class EveryWayTest extends AccessFixture {
         assertRefused(() -> amqp(USER).queuePurge(id));
         assertRefused(() -> amqp(USER).queueDelete(id));
         eventually(() -> owner.messageCount(id) == 1);
+    }
+
+    @Test
+    void amqpLoginOfAStoredUser() throws Exception {
+        assertRefused(() -> amqp(id));
+        addUser(id);
+        Channel channel = amqp(id);
+        PacketClient watcher = subscribed(connect(SERVICE), open);
+        channel.basicPublish(
+                "amq.topic",
+                open.replace('/', '.'),
+                new AMQP.BasicProperties.Builder().userId(id).build(),
+                Bytes.utf8("hello"));
+        assertThat(watcher.receive().text()).endsWith("hello");
+
+        admin("PUT", "/users/" + id, "{\"password\":\"another password\"}");
+        eventually(() -> !channel.isOpen());
+        assertRefused(() -> amqp(id));
+
+        addUser(id);
+        assertThat(amqp(id).isOpen()).isTrue();
+        admin("DELETE", "/users/" + id, "");
+        assertRefused(() -> amqp(id));
     }
 
     @Test

@@ -105,7 +105,7 @@ record PastDelivery(Found message, Evidence evidence) {
         return switch (why) {
             case EXPIRED -> match.is(Verdict.EXPIRED, "The message expired before it was sent.");
             case LARGER_THAN_ACCEPTED -> match.is(Verdict.SKIPPED, "The message is larger than the client accepts.");
-            case DENIED -> match.is(Verdict.SKIPPED, "The access rules no longer let the client read the topic.");
+            case DENIED -> match.is(Verdict.SKIPPED, "The access rules did not let the client read the topic.");
             case OWN -> match.is(Verdict.SKIPPED, Match.OWN);
             case STORED_WHILE_AWAY, AWAY_AT_QOS_0 -> atMostOnce(match);
             case NOT_REPEATED, REFUSED -> // see Causes for a refusal

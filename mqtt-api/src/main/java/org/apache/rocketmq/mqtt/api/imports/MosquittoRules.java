@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Translates mosquitto's {@code acl_file}. There the order of lines does not count: it asks a user's denials, then the
- * user's other lines, then the patterns that deny, then the other patterns, and denies the rest.
+ * user's other lines, then the patterns that deny, then the other patterns, and denies the rest. It asks them
+ * about each message, and accepts every SUBSCRIBE.
  */
 final class MosquittoRules {
 
@@ -77,9 +78,10 @@ final class MosquittoRules {
         }
         entries.sort(Comparator.comparing(Entry::isPattern).thenComparing(Entry::allows));
         entries.forEach(entry -> contents.rule(entry.line, !entry.allows(), entry::translate));
-        contents.rule(text.getLineNumber(), true, () -> List.of("deny both"));
+        contents.rule(text.getLineNumber(), true, () -> List.of("allow partial", "deny both"));
         contents.note(
-                "a subscription that includes a forbidden topic is refused; mosquitto accepts it, and leaves out the messages");
+                "a subscription beyond the rights of its client gets the permitted topics, as in mosquitto, but a shared"
+                        + " one is refused; docs/authorization.md has the cost of many such subscriptions");
     }
 
     /** Below {@code $SYS}, mosquitto lets clients write only this. Returns null if the filter matches none of it. */

@@ -245,6 +245,12 @@ public final class RuleResource {
             String text = "Denied: only a rule with topic=" + SystemTopics.CLIENTS + "... allows it.";
             return new Decision(self, false, "reserved", text, null);
         }
+        if (!isAllowed
+                && isSubscription
+                && SpecialTopics.canBePartial(new TopicFilter(question.topic))
+                && checks.authorizer().maySubscribeInPart(person, new TopicFilter(topic), qos)) {
+            return inPart(person, new TopicFilter(topic), qos);
+        }
         if (isAllowed && isSubscription && ReplayFilter.isOne(question.topic)) {
             return ofReplay(person, new TopicFilter(topic), qos);
         }
@@ -253,6 +259,16 @@ public final class RuleResource {
         }
         return explained(
                 isAllowed, person, !isSubscription && question.retain ? "retain" : question.action, topic, qos);
+    }
+
+    /** For a single topic, the operator wants to know why its messages do not arrive. */
+    private Decision inPart(Person person, TopicFilter filter, Qos qos) {
+        boolean isWide = filter.hasWildcard();
+        Decision decision = explained(isWide, person, isWide ? "partial" : SUBSCRIBE, filter.value(), qos);
+        String effect = isWide
+                ? " (the client gets only the topics that it may read)"
+                : " (the SUBSCRIBE is accepted, but gets no messages)";
+        return new Decision(calls.nodes().self(), isWide, decision.by, decision.text + effect, decision.rule);
     }
 
     private boolean mayJoin(Person person, TopicFilter filter, Qos qos) {

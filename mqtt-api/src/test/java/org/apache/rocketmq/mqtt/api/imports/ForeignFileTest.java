@@ -63,6 +63,7 @@ final class ForeignFileTest {
                         "allow publish user=\"ann lee\" topic=\"$SYS/broker/connection/+/state\"",
                         "deny both topic=d/%u/x",
                         "allow publish topic=d/%c/#",
+                        "allow partial",
                         "deny both");
     }
 

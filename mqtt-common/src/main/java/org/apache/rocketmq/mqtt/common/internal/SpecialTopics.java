@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.model.SystemTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
@@ -90,5 +91,13 @@ public final class SpecialTopics {
             }
         }
         return null;
+    }
+
+    /**
+     * Whether a subscription can leave out the topics that its client may not read. A group would lose these messages,
+     * and replays and the events of clients need rules of their own.
+     */
+    public static boolean canBePartial(TopicFilter filter) {
+        return !filter.isShared() && !ReplayFilter.isOne(filter.value()) && !SystemTopics.showsClients(filter.value());
     }
 }

@@ -17,6 +17,6 @@ public enum Omission {
     OWN,
     /** The client answered the message with an error code in PUBACK or PUBREC. */
     REFUSED,
-    /** The message was to be sent again, but the access rules no longer let the client read its topic. */
+    /** The access rules deny the topic of a message that is to be sent again, or through a partial subscription. */
     DENIED
 }

@@ -32,6 +32,14 @@ public interface Authorizer {
     boolean maySubscribe(Person client, TopicFilter filter, Qos qos);
 
     /**
+     * Whether the client may have a filter that {@link #maySubscribe} denies. The gateway then asks that method about
+     * the topic of each message. Not asked for groups, replays and AMQP.
+     */
+    default boolean maySubscribeInPart(Person client, TopicFilter filter, Qos qos) {
+        return false;
+    }
+
+    /**
      * Whether the client may receive events of other clients, see {@link SystemTopics#CLIENTS}. The gateway asks this
      * instead of {@link #maySubscribe} for filters that begin with this text.
      */

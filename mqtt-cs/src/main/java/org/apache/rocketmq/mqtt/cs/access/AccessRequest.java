@@ -35,6 +35,10 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
         this.name = name;
     }
 
+    static AccessRequest partial(Person person, TopicFilter filter, Qos qos) {
+        return new Subscribe(person, Actions.PARTIAL, filter, qos, "");
+    }
+
     static AccessRequest replay(Person person, TopicFilter filter, Qos qos) {
         return new Subscribe(person, Actions.REPLAY, filter, qos, "");
     }
@@ -53,6 +57,7 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
             case "publish", "retain", "will", "delayed" ->
                 new Publish(person, new TopicName(topic), qos, action.equals("retain"));
             case "reply" -> new Reply(person, new TopicName(topic), qos);
+            case "partial" -> partial(person, new TopicFilter(topic), qos);
             case "replay" -> replay(person, new TopicFilter(topic), qos);
             case "join" -> {
                 String[] parts =
@@ -67,7 +72,7 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
 
     /** The decision if no rule matches. The past of a topic may be older than the client, so a replay needs a rule. */
     boolean isAllowedWithoutRule(boolean allowByDefault) {
-        return Actions.BOTH.includes(action) ? allowByDefault : action != Actions.REPLAY;
+        return Actions.BOTH.includes(action) ? allowByDefault : action != Actions.REPLAY && action != Actions.PARTIAL;
     }
 
     @Override
@@ -104,7 +109,12 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
     }
 
     boolean matchesAction(Rule rule) {
-        return rule.actions().includes(action);
+        return rule.actions().includes(action)
+                // the denial of a filter hides no topic, so it would have no effect on a partial subscription
+                || (action == Actions.PARTIAL
+                        && rule.actions() == Actions.SUBSCRIBE
+                        && !rule.allows()
+                        && rule.filter() != null);
     }
 
     /** Whether a rule for this topic applies. To allow, it must cover the whole request; to deny, any part. */

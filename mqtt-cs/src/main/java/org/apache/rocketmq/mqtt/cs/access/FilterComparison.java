@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the sets of topics that two topic filters match (MQTT 3.1.1 sections 4.7.1 and 4.7.2): {@code #} also
@@ -49,6 +52,25 @@ final class FilterComparison {
                 return false;
             }
         }
+    }
+
+    /** The filter for the topics that both match; null if there are none. */
+    static @Nullable TopicFilter intersection(TopicFilter one, TopicFilter other) {
+        if (!overlap(one, other)) {
+            return null;
+        }
+        List<String> a = List.of(levels(one));
+        List<String> b = List.of(levels(other));
+        List<String> common = new ArrayList<>();
+        for (int i = 0; i < Math.min(a.size(), b.size()); i++) {
+            if (a.get(i).equals("#") || b.get(i).equals("#")) {
+                common.addAll(a.get(i).equals("#") ? b.subList(i, b.size()) : a.subList(i, a.size()));
+                break;
+            }
+            common.add(a.get(i).equals("+") ? b.get(i) : a.get(i));
+        }
+        String text = String.join("/", common);
+        return TopicFilter.fault(text) == null ? new TopicFilter(text) : null;
     }
 
     /** Returns the levels. Replaces {@code #} and {@code /#} by equivalent filters in which {@code #} has a parent. */

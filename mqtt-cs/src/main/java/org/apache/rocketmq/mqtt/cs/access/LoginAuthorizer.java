@@ -65,7 +65,7 @@ public final class LoginAuthorizer implements Authorizer {
 
     @Override
     public boolean mayPublish(Person client, TopicName topic, Qos qos, boolean retain) {
-        Rule rule = firstMatch(new AccessRequest.Publish(client, topic, qos, retain));
+        Rule rule = client.rules().isEmpty() ? null : firstMatch(new AccessRequest.Publish(client, topic, qos, retain));
         return rule == null ? next.mayPublish(client, topic, qos, retain) : rule.allows();
     }
 
@@ -73,6 +73,12 @@ public final class LoginAuthorizer implements Authorizer {
     public boolean maySubscribe(Person client, TopicFilter filter, Qos qos) {
         Rule rule = firstMatch(new AccessRequest.Subscribe(client, filter, qos));
         return rule == null ? next.maySubscribe(client, filter, qos) : rule.allows();
+    }
+
+    @Override
+    public boolean maySubscribeInPart(Person client, TopicFilter filter, Qos qos) {
+        Rule rule = firstMatch(AccessRequest.partial(client, filter, qos));
+        return rule == null ? next.maySubscribeInPart(client, filter, qos) : rule.allows();
     }
 
     @Override

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
@@ -41,6 +45,9 @@ public final class Permissions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Permissions.class);
     private static final TopicFilter ALL_TOPICS = new TopicFilter("#");
+
+    /** Stands for {@code #} in a sample topic, so that rules with {@code +} do not match it. */
+    private static final String MANY_LEVELS = "~/".repeat(15) + '~';
 
     private final ClientLimits limits;
     private final Authorizer authorizer;
@@ -157,6 +164,24 @@ public final class Permissions {
                 : denied(Action.SUBSCRIBE, person, filter.value(), qos);
     }
 
+    /** Like {@link #subscribe}, for a caller that asks {@link #mayRead} unless the whole filter is allowed. */
+    public @Nullable Refusal subscribeInPart(Person person, TopicFilter filter, Qos qos) {
+        return maySubscribeInPart(person, filter, qos)
+                ? checkTopic(person, filter.value())
+                : subscribe(person, filter, qos);
+    }
+
+    /** @param filter with its prefix, if it has one */
+    public boolean maySubscribeInPart(Person person, TopicFilter filter, Qos qos) {
+        return SpecialTopics.canBePartial(filter)
+                && ask(person, () -> authorizer.maySubscribeInPart(person, filter, qos));
+    }
+
+    /** Whether a partial subscription with this QoS gets the messages of a topic. */
+    public boolean mayRead(Person person, TopicName topic, Qos qos) {
+        return maySubscribe(person, TopicFilter.exactly(topic), qos);
+    }
+
     /** Returns why a resumed session may not keep a subscription; null if it may. Does not check the limits again. */
     public @Nullable Refusal resume(Person person, TopicFilter filter, Qos qos) {
         return maySubscribe(person, filter, qos) ? null : denied(Action.RESUME, person, filter.value(), qos);
@@ -201,16 +226,47 @@ public final class Permissions {
 
     /** The rights in which two logins can differ: to all topics, and to those that their rules name. */
     public List<Right> rightsToCompare(Person one, Person other) {
-        return Stream.concat(Stream.of(ALL_TOPICS), Stream.of(one, other).flatMap(this::topicsInRulesOf))
+        return Stream.concat(
+                        Stream.of(ALL_TOPICS),
+                        Stream.of(one, other).flatMap(each -> topicsInRulesOf(each, rule -> true)))
                 .distinct()
                 .flatMap(topics -> Stream.of(new Right(topics, false), new Right(topics, true)))
                 .toList();
     }
 
-    private Stream<TopicFilter> topicsInRulesOf(Person person) {
+    /** The parts of the topic tree in which the holder of a session may read what another login may not. */
+    public List<TopicFilter> areasToCompare(Person holder, Person next) {
+        Set<TopicFilter> denied =
+                topicsInRulesOf(next, rule -> !rule.allows()).collect(Collectors.toCollection(HashSet::new));
+        topicsInRulesOf(holder, rule -> !rule.allows()).forEach(denied::remove);
+        Stream<TopicFilter> crossings = topicsInRulesOf(holder, Rule::allows)
+                .flatMap(allowed -> denied.stream()
+                        .flatMap(each -> Stream.ofNullable(FilterComparison.intersection(allowed, each))));
+        return Stream.concat(rightsToCompare(holder, next).stream().map(Right::topics), crossings)
+                .distinct()
+                .toList();
+    }
+
+    /** Whether only the holder gets the topics of an area through a filter, apart from those that narrower rules name. */
+    public boolean readsMore(Person holder, Person next, TopicFilter area, TopicFilter filter, Qos qos) {
+        // rules without a topic also cover those that begin with $
+        TopicFilter common = area.equals(ALL_TOPICS) ? filter : FilterComparison.intersection(area, filter);
+        if (common == null) {
+            return false;
+        }
+        String sample = common.value().replace('+', '~').replace("#", MANY_LEVELS);
+        if (TopicName.fault(sample) != null) {
+            return true; // too long to tell
+        }
+        TopicName topic = new TopicName(sample);
+        return mayRead(holder, topic, qos) && !(maySubscribeInPart(next, filter, qos) && mayRead(next, topic, qos));
+    }
+
+    private Stream<TopicFilter> topicsInRulesOf(Person person, Predicate<Rule> selected) {
         return Stream.concat(LoginAuthorizer.rulesOf(person).stream(), gatewayRules.get())
                 .filter(rule -> rule.user().matches(person.user())
                         && rule.client().matches(person.client().value()))
+                .filter(selected)
                 .flatMap(rule -> Stream.ofNullable(rule.pattern()))
                 .flatMap(pattern -> Stream.ofNullable(pattern.filterFor(person)));
     }

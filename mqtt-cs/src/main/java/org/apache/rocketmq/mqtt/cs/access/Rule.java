@@ -37,6 +37,8 @@ record Rule(
         PUBLISH,
         SUBSCRIBE,
         BOTH,
+        /** A filter to which the client may not subscribe as a whole. */
+        PARTIAL,
         /** Of a filter to which the client may subscribe. */
         REPLAY,
         /** A shared subscription. */

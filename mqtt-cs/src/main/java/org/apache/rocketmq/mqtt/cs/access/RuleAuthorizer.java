@@ -38,7 +38,14 @@ public final class RuleAuthorizer implements Authorizer {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Sources current;
 
-    private record Sources(RuleFile stored, RuleFile file) {
+    private record Sources(RuleFile stored, RuleFile file, boolean isEmpty) {
+        Sources(RuleFile stored, RuleFile file) {
+            this(
+                    stored,
+                    file,
+                    stored.rules().rules.isEmpty() && file.rules().rules.isEmpty());
+        }
+
         @Nullable
         Rule firstMatch(AccessRequest request) {
             Rule rule = stored.rules().firstMatch(request);
@@ -161,12 +168,18 @@ public final class RuleAuthorizer implements Authorizer {
 
     @Override
     public boolean mayPublish(Person person, TopicName topic, Qos qos, boolean retain) {
-        return isAllowed(new AccessRequest.Publish(person, topic, qos, retain));
+        return (allowByDefault && current.isEmpty) || isAllowed(new AccessRequest.Publish(person, topic, qos, retain));
     }
 
     @Override
     public boolean maySubscribe(Person person, TopicFilter filter, Qos qos) {
         return isAllowed(new AccessRequest.Subscribe(person, filter, qos));
+    }
+
+    @Override
+    public boolean maySubscribeInPart(Person client, TopicFilter filter, Qos qos) {
+        Rule rule = current.firstMatch(AccessRequest.partial(client, filter, qos));
+        return rule != null && rule.allows();
     }
 
     /** Only a rule with a topic allows it, because rules for all topics were often written for other reasons. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses one line of a rules file. Used once, by one thread. */
 final class RuleParser {
 
-    private static final String ACTIONS = "publish, subscribe, both, replay, join, consume, purge or delete";
+    private static final String ACTIONS = "publish, subscribe, both, partial, replay, join, consume, purge or delete";
     private static final Set<String> NOT_FOR_QUEUES = Set.of("qos<=", "qos>=", "topic=");
 
     private final Set<String> seen = new HashSet<>();
@@ -144,8 +144,11 @@ final class RuleParser {
     }
 
     private static TopicPattern filter(String key, String value, Actions actions) {
-        if (actions != Actions.SUBSCRIBE && actions != Actions.REPLAY && actions != Actions.JOIN) {
-            throw invalid(key + value, "only with subscribe, replay or join");
+        if (actions != Actions.SUBSCRIBE
+                && actions != Actions.PARTIAL
+                && actions != Actions.REPLAY
+                && actions != Actions.JOIN) {
+            throw invalid(key + value, "only with subscribe, partial, replay or join");
         }
         return pattern(key, value, actions);
     }

@@ -22,6 +22,7 @@ public final class DeliveryMeters {
     public final Counter expired;
     final Counter tooLarge;
     final Counter denied;
+    final Counter withheld;
     final Counter redelivered;
     final Counter movedToRetryQueue;
     public final Counter deadLetters;
@@ -52,6 +53,7 @@ public final class DeliveryMeters {
         expired = meters.discard("message_expired");
         tooLarge = meters.discard("larger_than_client_accepts");
         denied = meters.discard("no_longer_allowed");
+        withheld = meters.counter("mqtt_withheld");
         redelivered = meters.counter("mqtt_redeliver");
         movedToRetryQueue = meters.counter("mqtt_set_aside");
         deadLetters = meters.discard("dead_letter");

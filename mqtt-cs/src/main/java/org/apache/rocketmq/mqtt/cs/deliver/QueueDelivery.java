@@ -47,6 +47,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     enum Result {
         SENT,
         SKIPPED,
+        /** The rules deny the message. It counts as work, because a whole fleet may pass it. */
+        WITHHELD,
         /** The message waits for its retry delay. */
         DELAYED,
         WINDOW_FULL
@@ -223,7 +225,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         Omission omission = subscription.omission(next, qos, broker);
         if (omission != null) {
             omit(source, next, omission);
-            return Result.SKIPPED;
+            return omission == Omission.DENIED ? Result.WITHHELD : Result.SKIPPED;
         }
         if (isRetry(next) && copies().mustWait(next, subscription.mayBeOfAbsence(next, broker))) {
             return Result.DELAYED;

@@ -109,8 +109,10 @@ final class QueueMerge extends MessageSource {
             StoredMessage next = next();
             QueueDelivery source = earliest;
             QueueDelivery.Result result = next == null || source == null ? null : source.deliver(next);
-            if (result == QueueDelivery.Result.SENT || result == QueueDelivery.Result.SKIPPED) {
-                delivered += result == QueueDelivery.Result.SENT ? 1 : 0;
+            if (result == QueueDelivery.Result.SENT
+                    || result == QueueDelivery.Result.SKIPPED
+                    || result == QueueDelivery.Result.WITHHELD) {
+                delivered += result == QueueDelivery.Result.SKIPPED ? 0 : 1;
                 hasAdvanced = true;
             } else if (result == QueueDelivery.Result.DELAYED) {
                 stopReason = StopReason.IDLE;

@@ -104,8 +104,9 @@ final class QueueMerges {
         }
         List<QueueSubscription> others = overlaps.others(subscription.filter, message.topic());
         if (!others.isEmpty()) {
-            others.removeIf(other ->
-                    position < other.from.at(broker) || context.omissions.isOwn(message, other.options.get(0)));
+            others.removeIf(other -> position < other.from.at(broker)
+                    || other.withholds(message)
+                    || context.omissions.isOwn(message, other.options.get(0)));
         }
         return others.isEmpty() || context.omissions.acceptsMerged(message, subscription.optionsWith(others))
                 ? others

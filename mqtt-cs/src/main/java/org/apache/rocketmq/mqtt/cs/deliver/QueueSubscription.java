@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -17,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     /** Null for queues that belong to the client. */
     @Nullable
     TopicFilter filter;
+
+    /** Null if the client may read all topics of the filter. */
+    private @Nullable Predicate<TopicName> readable;
 
     /** False for the retry queue, whose messages have delays and no order. */
     boolean isOrdered = true;
@@ -103,9 +108,22 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         return absence != null && absence.mayInclude(message, broker);
     }
 
+    /** @param topics those whose messages are delivered from now on; null for all */
+    public void restrictTo(@Nullable Predicate<TopicName> topics) {
+        readable = topics;
+    }
+
+    boolean withholds(Message message) {
+        return readable != null && !readable.test(message.topic());
+    }
+
     /** Why a message is not delivered, which is counted; null if it is delivered. */
     @Nullable
     Omission omission(StoredMessage stored, Qos qos, String broker) {
+        if (withholds(stored.message())) {
+            context.meters.withheld.increment();
+            return Omission.DENIED;
+        }
         if (isPrefetched(stored.message())) {
             return Omission.RETAINED_INSTEAD;
         }

@@ -379,6 +379,11 @@ public final class RetainedSender extends MessageSource {
             endPage(query);
             return false;
         }
+        if (query.subscription.withholds(cached.head())) {
+            context.meters.withheld.increment();
+            query.sent();
+            return true; // counts as work, because a page may have nothing else
+        }
         Message next = cached.get();
         if (next == null) {
             reread(query, cached);

@@ -90,7 +90,9 @@ final class SubscribeChecks {
                     OrderBy.MAX_LENGTH);
             return new Verdict(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "");
         }
-        Refusal refusal = permissions.subscribe(client.person(), topics, requested.qos());
+        Refusal refusal = topics.equals(filter)
+                ? permissions.subscribeInPart(client.person(), filter, requested.qos())
+                : permissions.subscribe(client.person(), topics, requested.qos());
         if (!isAllowed(client, filter, refusal)) {
             return new Verdict(
                     refusal != null && refusal.kind() == Refusal.Kind.OVER_LIMIT
@@ -167,12 +169,13 @@ final class SubscribeChecks {
         TopicFilter topics = ReplayFilter.topicsOf(filter);
         return topics != null
                 && SpecialTopics.faultOfSubscription(filter, null) == null // earlier builds have stored such filters
-                && permissions.resume(client.person(), topics, qos) == null
+                && (permissions.maySubscribeInPart(client.person(), filter, qos)
+                        || permissions.resume(client.person(), topics, qos) == null)
                 && !isGroupDenied(client, filter, qos)
                 && !isReplayDenied(client, filter, topics, qos);
     }
 
-    /** Asks only the rules, and neither counts nor logs a denial. */
+    /** Whether the rules allow the whole subscription. Neither counts nor logs a denial. */
     boolean mayHave(Person person, TopicFilter filter, Qos qos) {
         TopicFilter topics = ReplayFilter.topicsOf(filter);
         GroupName group = groupOf(filter);

@@ -232,6 +232,7 @@ final class Subscriptions {
                 ? delivery.resume(queue, from, absence, qos)
                 : gradual.add(queue, from, absence, qos, () -> addMissingRoute(subscription));
         subscription.delivery.grant(subscription.wanted);
+        restrict(subscription);
         meters.subscriptions.up();
         subscription.routed = routed.remove(filter);
         if (!subscription.routed) {
@@ -291,6 +292,7 @@ final class Subscriptions {
             existing.addRequest(request);
             events.replaced(existing.wanted, wanted);
             existing.wanted = wanted; // replaces the subscription [MQTT-3.8.4-3]
+            restrict(existing);
             if (existing.grant()) {
                 changed.computeIfAbsent(existing, first -> new ArrayList<>(1)).add(request);
             } else {
@@ -500,6 +502,7 @@ final class Subscriptions {
                 QueueName queue = queues.queueOf(subscription.filter);
                 subscription.delivery = delivery.subscribe(queue, from, subscription.wanted.qos());
                 subscription.delivery.grant(subscription.wanted);
+                restrict(subscription);
                 subscription.delivery.awaitConfirmation();
             } catch (RuntimeException e) { // plug-ins may throw anything
                 failed(subscription, e, () -> deliver(subscription, from));
@@ -579,12 +582,25 @@ final class Subscriptions {
         decideAll(subscription, UNSPECIFIED_ERROR);
     }
 
-    /** Ends the subscriptions that the rules no longer allow, unless the session is being parked. */
+    /** Unless the rules allow the whole filter, they are asked about each message. */
+    private void restrict(SubscriptionState subscription) {
+        if (subscription.delivery != null) {
+            Permissions permissions = loop.node().permissions();
+            Qos qos = subscription.wanted.qos();
+            subscription.delivery.restrictTo(
+                    permissions.maySubscribe(connection.client().person(), subscription.filter, qos)
+                            ? null
+                            : topic -> permissions.mayRead(connection.client().person(), topic, qos));
+        }
+    }
+
+    /** Restricts subscriptions to the present rules. Ends those that they forbid, unless the session is being parked. */
     void withdrawForbidden(BooleanSupplier isParking) {
         Slices.forEach(
                 owner,
                 List.copyOf(subscriptions.values()).iterator(),
                 each -> {
+                    restrict(each);
                     if (find(each.filter) == each
                             && !isParking.getAsBoolean()
                             && !checks.mayResume(connection.client(), each.filter, each.wanted.qos())) {
@@ -606,10 +622,14 @@ final class Subscriptions {
                 || (permissions.maySubscribe(person, exact, qos)
                         && (!isReplayed || permissions.mayReplay(person, exact, qos)))
                 // a rule can allow a filter without allowing each of its topics as a filter
-                || subscriptions.keySet().stream()
-                        .filter(filter -> !isReplayed || ReplayFilter.isOne(filter.value()))
-                        .map(ReplayFilter::topicsOf)
-                        .anyMatch(topics -> topics != null && topics.matches(topic));
+                || subscriptions.values().stream()
+                        .filter(each -> !isReplayed || ReplayFilter.isOne(each.filter.value()))
+                        .anyMatch(each -> {
+                            TopicFilter topics = ReplayFilter.topicsOf(each.filter);
+                            return topics != null
+                                    && topics.matches(topic)
+                                    && permissions.maySubscribe(person, topics, each.wanted.qos());
+                        });
     }
 
     private void withdraw(SubscriptionState subscription) {

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
@@ -196,9 +197,10 @@ final class Succession {
         if (node == null) {
             Map<TopicFilter, Qos> filters = session.state().subscriptions();
             return anyOf(filters.entrySet(), each -> checks.mayHave(holder, each.getKey(), each.getValue()), asking)
-                    .thenCompose(isSubscribed -> isSubscribed
-                            ? mayReadAll(next, holder, filters, asking)
-                            : mayReadDirectQueue(next, holder, asking));
+                    .thenCompose(isSubscribed ->
+                            isSubscribed ? completedStage(true) : mayReadDirectQueue(next, holder, asking))
+                    .thenCompose(
+                            isAllowed -> isAllowed ? mayReadAll(next, holder, filters, asking) : completedStage(false));
         }
         Question question = new Question(next, session.claim().epoch());
         return (node.equals(ports.nodes().self()) ? answer(question) : SERVICE.ask(ports.peers(), node, question))
@@ -239,15 +241,42 @@ final class Succession {
 
     private CompletionStage<Boolean> mayReadAll(
             Person next, Person holder, Map<TopicFilter, Qos> filters, SessionOwner owner) {
+        Map<TopicFilter, Qos> partial = new HashMap<>();
         return anyOf(
                         filters.entrySet(),
-                        each -> !checks.mayHave(next, each.getKey(), each.getValue())
-                                && checks.mayHave(holder, each.getKey(), each.getValue()),
+                        each -> {
+                            if (checks.mayHave(next, each.getKey(), each.getValue())) {
+                                return false;
+                            }
+                            if (permissions.maySubscribeInPart(holder, each.getKey(), each.getValue())) {
+                                partial.put(each.getKey(), each.getValue());
+                            }
+                            return checks.mayHave(holder, each.getKey(), each.getValue());
+                        },
                         owner)
+                .thenCompose(lacksOne -> lacksOne || partial.isEmpty()
+                        ? completedStage(lacksOne)
+                        : readsMore(holder, next, partial, owner))
                 .thenApply(lacksOne -> !lacksOne);
     }
 
-    private static <T> CompletionStage<Boolean> anyOf(Collection<T> items, Predicate<T> test, SessionOwner owner) {
+    /** All devices of a fleet may have the same partial subscription, and get different topics through it. */
+    private CompletionStage<Boolean> readsMore(
+            Person holder, Person next, Map<TopicFilter, Qos> filters, SessionOwner owner) {
+        List<TopicFilter> areas = permissions.areasToCompare(holder, next);
+        List<Map.Entry<TopicFilter, Qos>> subscriptions = List.copyOf(filters.entrySet());
+        return anyOf(
+                () -> LongStream.range(0, (long) areas.size() * subscriptions.size())
+                        .iterator(),
+                pair -> {
+                    Map.Entry<TopicFilter, Qos> each = subscriptions.get((int) (pair / areas.size()));
+                    TopicFilter area = areas.get((int) (pair % areas.size()));
+                    return permissions.readsMore(holder, next, area, each.getKey(), each.getValue());
+                },
+                owner);
+    }
+
+    private static <T> CompletionStage<Boolean> anyOf(Iterable<T> items, Predicate<T> test, SessionOwner owner) {
         CompletableFuture<Boolean> found = new CompletableFuture<>();
         Slices.forEach(
                 owner,

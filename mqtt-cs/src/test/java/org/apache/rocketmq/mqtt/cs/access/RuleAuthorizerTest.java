@@ -158,7 +158,7 @@ final class RuleAuthorizerTest {
         assertThatThrownBy(() -> RuleAuthorizer.open(file, false, meters))
                 .isInstanceOf(GatewayException.class)
                 .hasMessage(file
-                        + ":2: everything (expected: publish, subscribe, both, replay, join, consume, purge or delete); "
+                        + ":2: everything (expected: publish, subscribe, both, partial, replay, join, consume, purge or delete); "
                         + file
                         + ":3: topic=a/#/b: # at index 2 (expected: only as the whole last level) [MQTT-4.7.1-2]")
                 .extracting(fault -> ((GatewayException) fault).category())

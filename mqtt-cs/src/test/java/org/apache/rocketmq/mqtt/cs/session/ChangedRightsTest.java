@@ -181,4 +181,35 @@ final class ChangedRightsTest {
         assertThat(client.received()).isEmpty();
         assertThat(gateway.count("mqtt_discard", "reason", "no_longer_allowed")).isEqualTo(1);
     }
+
+    @Test
+    void aPartialSubscriptionStaysRestrictedAfterAMove() {
+        users.rules = LoginRules.of("allow both topic=d/%c\nallow partial\ndeny both");
+        TestClient client = gateway.openAtFront();
+        client.send(Bytes.connect("MQTT", 4, 2, 0, Bytes.text("c")), Bytes.subscribe(1, "#", 1));
+        client.move(gateway);
+        client.ignore();
+
+        for (int i = 0; i < 200; i++) {
+            gateway.store("d/other", "m", i % 3);
+        }
+        gateway.store("d/c", "m", 1);
+
+        assertThat(client.received()).containsExactly("PUBLISH q1 id=1 d/c m");
+        assertThat(gateway.count("mqtt_withheld")).isEqualTo(200);
+    }
+
+    @Test
+    void aHigherQosRestrictsASubscriptionAndDoesNotRaiseThatOfAnother() {
+        users.rules = LoginRules.of("allow both qos<=0\nallow partial\ndeny both");
+        TestClient client = gateway.connect("c");
+        client.subscribe("a", 0);
+        client.subscribe("#", 0);
+        client.subscribe("#", 1);
+
+        gateway.store("b", "m", 1);
+        gateway.store("a", "m", 1);
+
+        assertThat(client.received()).singleElement().asString().endsWith("a m").doesNotContain("q1");
+    }
 }

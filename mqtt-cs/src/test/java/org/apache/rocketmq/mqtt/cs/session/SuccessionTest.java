@@ -143,4 +143,28 @@ final class SuccessionTest {
                     .isCompletedWithValue(GatewayException.Category.RETRY);
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'#', allow both topic=d/%u/#, allow both topic=d/%u/#, false",
+        "+/+/cmd, allow both topic=d/%u/#, allow both topic=d/%u/#, false",
+        "'#', allow both topic=d/%c/#, allow both topic=d/%c/#, true",
+        "'#', allow both topic=d/%u/#, allow both topic=d/#, true",
+        "'#', allow both topic=d/#, allow both topic=d/+, false",
+        "'#', allow both topic=d/#, deny partial;allow both topic=d/#, false",
+        "'#', deny both topic=d/x;allow both topic=d/#, deny both topic=d/#, false",
+        "'#', allow both topic=d/+, deny both topic=+/x;allow both topic=d/+, false",
+        "$a/#, deny both topic=$a/x;allow both, deny both, false",
+        "e/#, allow both topic=d/%u/#, allow both topic=d/%u/#, true"
+    })
+    void needsTheTopicsThatAPartialSubscriptionGets(String filter, String ofHolder, String ofNext, boolean isGranted) {
+        String rules = "allow both topic=all;RULES;allow partial;deny both";
+
+        assertThat(decide(
+                        login("holder", rules.replace("RULES", ofHolder).replace(';', '\n')),
+                        login("next", rules.replace("RULES", ofNext).replace(';', '\n')),
+                        subscribedTo("all " + filter),
+                        null))
+                .isCompletedWithValue(isGranted ? Outcome.GRANTED : Outcome.REFUSED);
+    }
 }
