@@ -25,7 +25,7 @@ final class SharedPulls {
         if (earlier != null) {
             return earlier;
         }
-        Stages.start(request, Runnable::run).whenComplete((response, fault) -> {
+        CompletionStage<?> unused = Stages.start(request, Runnable::run).whenComplete((response, fault) -> {
             held.remove(pull, own);
             if (fault == null) {
                 own.complete(response);

@@ -10,12 +10,13 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
 
 final class SharedPullsTest {
+    private final QueueAddress queue = new QueueAddress(new Broker("a", "master", null), "topic", 0);
     private final SharedPulls pulls = new SharedPulls();
     private final List<CompletableFuture<RemotingCommand>> sent = new ArrayList<>();
 
     private CompletableFuture<RemotingCommand> pull(long generation, long offset) {
         SharedPulls.Pull pull =
-                new SharedPulls.Pull(new Replica(0, "master"), generation, null, PullFilter.ALL, offset, 32);
+                new SharedPulls.Pull(new Replica(0, "master"), generation, queue, PullFilter.ALL, offset, 32);
         return pulls.join(pull, () -> {
                     sent.add(new CompletableFuture<>());
                     return sent.get(sent.size() - 1);
