@@ -17,6 +17,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 
 /**
  * An installation with the classes of this build. The name of its folder has a blank and an umlaut, and the scripts are called through links and without a
@@ -30,9 +31,10 @@ record Installation(Path folder, Path home) {
     static final String GATEWAY = "gateway";
     static final String MEMBER = "member";
 
+    private static final String SHORT_LIVED = String.join(" ", EmbeddedProcess.SHORT_LIVED);
+
     /** For a fast start of a process that ends soon. With {@code -Xshare}, the scripts write no archive of classes. */
-    private static final String JAVA_OPTIONS =
-            "-Xmx256m -Xshare:auto -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+    private static final String JAVA_OPTIONS = "-Xmx256m -Xshare:auto " + SHORT_LIVED;
 
     /** @param temporary an empty folder */
     static Installation in(Path temporary) throws IOException, InterruptedException {
@@ -120,6 +122,8 @@ record Installation(Path folder, Path home) {
                 JAVA_OPTIONS,
                 "MQTT_META_JAVA_OPTS",
                 JAVA_OPTIONS,
+                "MQTT_EMBEDDED_JAVA_OPTS",
+                "-Xmx512m " + SHORT_LIVED,
                 "MQTT_START_TIMEOUT",
                 "110"));
         all.putAll(TestEnvironment.ofGateway(environment));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
+import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,6 +106,7 @@ final class UsersFileTest {
                 PasswdMain.class.getName(),
                 "-f",
                 path.toString()));
+        command.addAll(1, EmbeddedProcess.SHORT_LIVED);
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

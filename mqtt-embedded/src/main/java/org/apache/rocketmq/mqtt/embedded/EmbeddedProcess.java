@@ -27,6 +27,8 @@ public final class EmbeddedProcess implements AutoCloseable {
     public static final List<String> SHORT_LIVED = List.of(
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-XX:MetaspaceSize=256m", // otherwise loading classes causes several full collections
+            "-Dio.netty.jfr.enabled=false", // as in the scripts
             "-XX:+IgnoreUnrecognizedVMOptions", // only Linux has the next one
             "-XX:+UseTransparentHugePages",
             "-XX:+UnlockDiagnosticVMOptions",

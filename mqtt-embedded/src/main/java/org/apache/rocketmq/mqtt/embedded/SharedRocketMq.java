@@ -39,7 +39,10 @@ public final class SharedRocketMq {
                 throw new UncheckedIOException(e);
             }
             Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder.toFile()), "shared-rocketmq-end"));
-            return EmbeddedRocketMq.start(EmbeddedOptions.in(folder).withProperty(Settings.IN_ROCKSDB, inRocksDb()));
+            return EmbeddedRocketMq.start(EmbeddedOptions.in(folder)
+                    .withProperty(Settings.IN_ROCKSDB, inRocksDb())
+                    // Each flush compares 38 MB, and this broker never starts again.
+                    .withProperty("timerFlushIntervalMs", "3600000"));
         }
     }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.launcher.Gateway;
+import org.apache.rocketmq.mqtt.launcher.ColdGatewayMain;
 
 /** A gateway in its own process, for tests that kill, pause or stop it. For one thread. */
 final class GatewayProcess implements AutoCloseable {
@@ -37,7 +37,7 @@ final class GatewayProcess implements AutoCloseable {
                 Integer.toString(adminPort)));
         environment.putAll(RocketMqUnderTest.gatewayKeys());
         environment.putAll(more);
-        this.process = new PartProcess(Gateway.class, home, environment);
+        this.process = new PartProcess(ColdGatewayMain.class, home, environment);
     }
 
     int port() {

@@ -45,9 +45,9 @@ final class PacketSize5ConformanceTest {
         TestClient client = connected(gateway, connect("c", maximumPacketSize(limit), receiveMaximum(1)));
         subscribe(client, "a", qos, subscriptionIdentifier(200));
         byte[] property = userProperty("k", "v");
-        int size = 0;
-        while (packet(size + 1, qos, property, subscriptionIdentifier(200)).length <= limit) {
-            size++;
+        int size = limit;
+        while (packet(size, qos, property, subscriptionIdentifier(200)).length > limit) {
+            size--;
         }
         send(size + 1, qos, property);
         send(size, qos, property);
