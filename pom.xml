@@ -39,7 +39,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
-    <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the first and the last have more. -->
+    <!-- Test classes at the same time, each in a JVM of its own. Three modules are built at once (.mvn/maven.config), so only the first and the last have more. -->
     <tests.at.once>1</tests.at.once>
     <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
     <jdk.test.flags/>
@@ -655,9 +655,10 @@
             </properties>
             <!--
               Tests are too short for the optimizing compiler, for G1 and for the verification of classes. The packaged gateway uses all three.
+              Without the size of the metaspace, loading classes causes several full collections.
               The leak detector watches every buffer, but records only where it was created: a record costs a stack trace.
             -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags} ${os.test.flags}</argLine>
+            <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+EnableDynamicAgentLoading -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false -Dio.netty.allocator.type=pooled -Dtls.server.mode=disabled -Dtls.test.mode.enable=false ${jdk.test.flags} ${os.test.flags}</argLine>
           </configuration>
         </plugin>
 
@@ -830,6 +831,10 @@
                 <!-- javac ends before the optimizing compiler of its JVM pays off. Its own classes need no verification. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms384m</arg><!-- it would begin with 8 MB -->
+                <arg>-J-XX:MetaspaceSize=256m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg><!-- only Linux has the next one -->
+                <arg>-J-XX:+UseTransparentHugePages</arg>
                 <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
                 <arg>-J-XX:-BytecodeVerificationRemote</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
