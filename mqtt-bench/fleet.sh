@@ -40,5 +40,5 @@ HERE=$(CDPATH='' cd -P "$(dirname "$0")" && pwd -P) || exit 1
 [ -n "$OUT" ] || OUT=$(mktemp -d "${TMPDIR:-/tmp}/mqtt-fleet.XXXXXX") || die "cannot make a temporary folder"
 
 # The load program shares the processors with the servers, and its pauses count as latency.
-export JAVA_OPTS="${JAVA_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseZGC -Xms1g -Xmx2g -XX:+AlwaysPreTouch}"
+export JAVA_OPTS="${JAVA_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseZGC -XX:-ZProactive -Xms1g -Xmx1g -XX:+AlwaysPreTouch}"
 exec "$HERE/bench.sh" mixed-fleet --distribution "$DIST" --out "$OUT" "$@"

@@ -18,6 +18,9 @@ final class SessionScheduler implements Runnable {
 
     private static final int MESSAGES_PER_RUN = 512;
 
+    /** The first message of a queue costs a session much more than a later one, and a command needs several runs. */
+    private static final int BROADCAST_SESSIONS_PER_RUN = 32;
+
     private final EventExecutor loop;
     /** Sessions with something to deliver, each at most once. */
     private final ArrayDeque<Session> ready = new ArrayDeque<>();
@@ -67,17 +70,17 @@ final class SessionScheduler implements Runnable {
     @Override
     public void run() {
         nowMillis = System.currentTimeMillis();
-        serve(ready);
-        serve(inBroadcast);
+        serve(ready, MESSAGES_PER_RUN);
+        serve(inBroadcast, BROADCAST_SESSIONS_PER_RUN);
         scheduled = !ready.isEmpty() || !inBroadcast.isEmpty();
         if (scheduled) {
             runAfterInput();
         }
     }
 
-    private static void serve(ArrayDeque<Session> rotation) {
+    private static void serve(ArrayDeque<Session> rotation, int maxSessions) {
         int left = MESSAGES_PER_RUN;
-        int sessions = rotation.size(); // sessions added meanwhile wait for the next run
+        int sessions = Math.min(maxSessions, rotation.size()); // sessions added meanwhile wait for the next run
         while (left > 0 && sessions-- > 0) {
             left -= 1 + deliver(rotation.remove());
         }

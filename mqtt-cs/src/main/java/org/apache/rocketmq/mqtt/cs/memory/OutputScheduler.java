@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.common.port.Meters;
  * not delay small messages. Connections continue in rotation. Event loop only.
  */
 public final class OutputScheduler {
-    private static final int BYTES_PER_RUN = 256 << 10;
+    private static final int BYTES_PER_RUN = 64 << 10;
 
     final MessageCache cache;
     final Meters.Counter closedForMemory;

@@ -28,6 +28,10 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissedMessageSweep.class);
     private static final int MAX_REQUESTS = 64;
+    /** A regular round is spread over so many steps, because messages would wait behind its requests. */
+    private static final int REGULAR_STEPS = 200;
+
+    private static final int MIN_REQUESTS = 4;
     private static final long PAUSE_MILLIS = 20;
     private static final long PAUSE_FOR_WILLS_MILLIS = 1_000;
     private static final long LEASE_MILLIS = 500;
@@ -44,6 +48,7 @@ public final class MissedMessageSweep implements AutoCloseable {
     private volatile List<RepeatingTask> tasks = List.of();
     private volatile WillPriority wills = new WillPriority(() -> false);
     private boolean running;
+    private int requestsPerStep;
     private boolean isUrgentDue; // after the running round
     private List<Node> knownNodes = List.of();
     private boolean leaseWasSure = true;
@@ -101,6 +106,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     private void startUrgentRound() {
         isUrgentDue = running;
+        requestsPerStep = MAX_REQUESTS;
         if (!running) {
             run(plan.takeUrgent(cluster.brokers()).iterator());
         }
@@ -108,7 +114,9 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     private void startRegularRound() {
         if (!running) {
-            run(plan.takeRegular(cluster.brokers(), System.nanoTime()).iterator());
+            List<Check> round = plan.takeRegular(cluster.brokers(), System.nanoTime());
+            requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));
+            run(round.iterator());
         }
     }
 
@@ -116,7 +124,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         running = round.hasNext();
         if (running) {
             List<CompletionStage<Void>> requests = new ArrayList<>();
-            while (requests.size() < MAX_REQUESTS && round.hasNext()) {
+            while (requests.size() < requestsPerStep && round.hasNext()) {
                 requests.add(check(round.next()));
             }
             Stages.all(requests).whenComplete((done, fault) -> scheduler.after(PAUSE_MILLIS, () -> resume(round)));

@@ -47,6 +47,8 @@ final class SharedQueueReader implements SharedQueue {
     private static final int FEWEST_TO_CONFIRM = 3;
 
     private static final int MAX_EMPTY_PULLS = 12;
+    /** A broker can miss the message that it indexes while it begins to hold a pull. So these come first, 2 to 8 ms apart. */
+    private static final int UNHELD_PULLS = 3;
 
     /** An hour of the usual sweeps: the index of a broker can stand still until an operator helps. */
     private static final int CHECKS_FOR_LATE_MESSAGE = 120;
@@ -361,7 +363,12 @@ final class SharedQueueReader implements SharedQueue {
 
     /** Messages of other queues end a held pull at a bucket, and would keep all its readers going. */
     private boolean holds() {
-        return !checking && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
+        return !checking && !awaitsIndex() && (!reader.queue().expectsBucket() || monitor.isAnyUnread());
+    }
+
+    /** With buckets, a held pull follows an empty one, which is just when the broker indexes the message. */
+    private boolean awaitsIndex() {
+        return emptyPulls < UNHELD_PULLS && mayHaveEntriesOfOthers() && monitor.isAnyUnread();
     }
 
     private PullMonitor.Pull pullNow() {
@@ -595,6 +602,10 @@ final class SharedQueueReader implements SharedQueue {
     private void stopOrContinue() {
         checking = false;
         if (!closed && monitor.isAnyUnread()) {
+            if (awaitsIndex()) {
+                EventLoops.after(2L << emptyPulls++, this::step, loop, context.scheduler());
+                return;
+            }
             if (emptyPulls < MAX_EMPTY_PULLS) {
                 emptyPulls++; // the broker has the message but has not indexed it yet
                 step();
