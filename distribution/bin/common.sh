@@ -117,6 +117,9 @@ common_options() {
     printf '%s' " -XX:Tier3LoadFeedback=100"
     # With less inlining, that compiler needs a third of the time, which it takes from the clients.
     printf '%s' " -XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=1000"
+    # Without inlining of its rounds, the hash of a password takes up to twice as long.
+    printf '%s' " -XX:CompileCommand=quiet"
+    printf ' -XX:CompileCommand=inline,com.password4j.Argon2Function::%s' f roundFunction
     # Large pages spare page faults and lookups, above all in virtual machines. With this setting, Linux gives them only on request.
     ! grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled || printf '%s' " -XX:+UseTransparentHugePages"
 }

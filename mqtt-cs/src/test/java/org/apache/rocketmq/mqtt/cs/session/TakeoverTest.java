@@ -378,7 +378,7 @@ final class TakeoverTest {
         assertThat(young.received()).first().isEqualTo("CONNACK 0 present");
         second.store("a", "m", 1);
         assertThat(young.received()).containsExactly("PUBLISH q1 id=1 a m");
-        here.pass(Duration.ofSeconds(5));
+        here.pass(Duration.ofSeconds(10));
         young.drop();
         second.close();
     }
