@@ -252,10 +252,11 @@ final class EveryWayTest extends AccessFixture {
         service.retain(secret, PAYLOAD);
         service.retain(open, "kept");
         withholdSecret();
-        PacketClient device = subscribed(connect(USER), secret, all);
+        PacketClient device = subscribed(connect(USER), all);
         assertThat(device.receive().text()).endsWith("kept");
 
         for (String filter : List.of(
+                secret,
                 "$share/g/" + all,
                 "$oshare/g/" + all,
                 "$queue/" + all,
@@ -271,7 +272,7 @@ final class EveryWayTest extends AccessFixture {
 
         String check = "/rules/decision?client=c&action=subscribe&user=" + USER + "&topic=";
         assertThat(admin("GET", check + all.replace("#", "%23"), "").toString()).contains("Allowed", "allow partial");
-        assertThat(admin("GET", check + secret, "").toString()).contains("Denied", "gets no messages");
+        assertThat(admin("GET", check + secret, "").toString()).contains("Denied", "deny both");
     }
 
     @Test

@@ -81,7 +81,8 @@ final class MosquittoRules {
         contents.rule(text.getLineNumber(), true, () -> List.of("allow partial", "deny both"));
         contents.note(
                 "a subscription beyond the rights of its client gets the permitted topics, as in mosquitto, but a shared"
-                        + " one is refused; docs/authorization.md has the cost of many such subscriptions");
+                        + " one, or one without such topics, is refused;"
+                        + " docs/authorization.md has the cost of many such subscriptions");
     }
 
     /** Below {@code $SYS}, mosquitto lets clients write only this. Returns null if the filter matches none of it. */

@@ -261,14 +261,10 @@ public final class RuleResource {
                 isAllowed, person, !isSubscription && question.retain ? "retain" : question.action, topic, qos);
     }
 
-    /** For a single topic, the operator wants to know why its messages do not arrive. */
     private Decision inPart(Person person, TopicFilter filter, Qos qos) {
-        boolean isWide = filter.hasWildcard();
-        Decision decision = explained(isWide, person, isWide ? "partial" : SUBSCRIBE, filter.value(), qos);
-        String effect = isWide
-                ? " (the client gets only the topics that it may read)"
-                : " (the SUBSCRIBE is accepted, but gets no messages)";
-        return new Decision(calls.nodes().self(), isWide, decision.by, decision.text + effect, decision.rule);
+        Decision decision = explained(true, person, "partial", filter.value(), qos);
+        String text = decision.text + " (the client gets only the topics that it may read)";
+        return new Decision(calls.nodes().self(), true, decision.by, text, decision.rule);
     }
 
     private boolean mayJoin(Person person, TopicFilter filter, Qos qos) {

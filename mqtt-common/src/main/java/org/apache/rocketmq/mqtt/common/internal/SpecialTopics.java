@@ -98,6 +98,9 @@ public final class SpecialTopics {
      * and replays and the events of clients need rules of their own.
      */
     public static boolean canBePartial(TopicFilter filter) {
-        return !filter.isShared() && !ReplayFilter.isOne(filter.value()) && !SystemTopics.showsClients(filter.value());
+        return filter.hasWildcard()
+                && !filter.isShared()
+                && !ReplayFilter.isOne(filter.value())
+                && !SystemTopics.showsClients(filter.value());
     }
 }

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.access;
 
 import java.net.InetAddress;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -208,6 +209,45 @@ abstract sealed class AccessRequest implements RuleIndex.Search {
             TopicFilter named = pattern.filterFor(person);
             // a client must not evade a denial by a name that yields no filter
             return named == null ? !allows && pattern.overlaps(person, filter) : named.equals(filter);
+        }
+
+        @Override
+        boolean matchesRetain(boolean retained) {
+            return true;
+        }
+    }
+
+    /** Finds a rule that allows a part of a filter, if that part passes a test. */
+    static final class AllowedPart extends AccessRequest {
+        private final TopicFilter filter;
+        private final Predicate<TopicFilter> test;
+
+        AllowedPart(Person person, TopicFilter filter, Qos qos, Predicate<TopicFilter> test) {
+            super(person, Actions.SUBSCRIBE, filter.value(), qos, "");
+            this.filter = filter;
+            this.test = test;
+        }
+
+        @Override
+        public boolean acceptsPart() {
+            return true;
+        }
+
+        @Override
+        boolean matchesAction(Rule rule) {
+            return rule.allows() && rule.pattern() != null && super.matchesAction(rule);
+        }
+
+        @Override
+        boolean matchesTopic(TopicPattern pattern, boolean allows) {
+            TopicFilter named = pattern.filterFor(person);
+            TopicFilter part = named == null ? null : FilterComparison.intersection(named, filter);
+            return part != null && test.test(part);
+        }
+
+        @Override
+        boolean matchesFilter(TopicPattern pattern, boolean allows) {
+            return matchesTopic(pattern, allows);
         }
 
         @Override

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.access;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * matches the parent level, and a leading wildcard does not match topics that begin with {@code $}.
  */
 final class FilterComparison {
+
+    private static final int MAX_SAMPLED_LEVELS = 16;
+
     private FilterComparison() {}
 
     /** Whether {@code wide} matches every topic that {@code narrow} matches. */
@@ -71,6 +76,14 @@ final class FilterComparison {
         }
         String text = String.join("/", common);
         return TopicFilter.fault(text) == null ? new TopicFilter(text) : null;
+    }
+
+    /** A topic of the filter for each depth, with levels that no rule names for its wildcards. It may be too long. */
+    static Stream<String> samplesOf(TopicFilter filter) {
+        String text = String.join("/", levels(filter)).replace('+', '~');
+        return text.endsWith("#")
+                ? IntStream.rangeClosed(0, MAX_SAMPLED_LEVELS).mapToObj(depth -> text.replace("/#", "/~".repeat(depth)))
+                : Stream.of(text);
     }
 
     /** Returns the levels. Replaces {@code #} and {@code /#} by equivalent filters in which {@code #} has a parent. */

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.access;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -78,7 +79,27 @@ public final class LoginAuthorizer implements Authorizer {
     @Override
     public boolean maySubscribeInPart(Person client, TopicFilter filter, Qos qos) {
         Rule rule = firstMatch(AccessRequest.partial(client, filter, qos));
-        return rule == null ? next.maySubscribeInPart(client, filter, qos) : rule.allows();
+        return (rule == null ? next.maySubscribeInPart(client, filter, qos) : rule.allows())
+                && mayReadAny(client, filter, qos);
+    }
+
+    /** A filter that can deliver nothing would still cost a route, a light queue and a search for retained messages. */
+    private boolean mayReadAny(Person client, TopicFilter filter, Qos qos) {
+        Predicate<TopicFilter> isReadable = part -> FilterComparison.samplesOf(part)
+                .filter(sample -> TopicName.fault(sample) == null)
+                .anyMatch(sample -> mayReadSample(client, new TopicFilter(sample), qos));
+        AccessRequest parts = new AccessRequest.AllowedPart(client, filter, qos, isReadable);
+        return ruleOfLogin(parts) != null
+                || (next instanceof RuleAuthorizer own && own.decisive(parts) != null)
+                || isReadable.test(filter);
+    }
+
+    /** The rules of a plug-in are unknown, so its denial of a sample would say nothing about other topics. */
+    private boolean mayReadSample(Person client, TopicFilter sample, Qos qos) {
+        Rule rule = ruleOfLogin(new AccessRequest.Subscribe(client, sample, qos));
+        return rule == null
+                ? !(next instanceof RuleAuthorizer) || next.maySubscribe(client, sample, qos)
+                : rule.allows();
     }
 
     @Override
@@ -134,9 +155,13 @@ public final class LoginAuthorizer implements Authorizer {
         return rule == null ? null : new RuleAuthorizer.Match(SOURCE, rule.line(), rule.text(), rule.allows());
     }
 
-    private @Nullable Rule firstMatch(AccessRequest request) {
+    private static @Nullable Rule ruleOfLogin(AccessRequest request) {
         LoginRules rules = request.person.rules();
-        Rule rule = rules.isEmpty() ? null : valid(rules).rules.firstMatch(request);
+        return rules.isEmpty() ? null : valid(rules).rules.firstMatch(request);
+    }
+
+    private @Nullable Rule firstMatch(AccessRequest request) {
+        Rule rule = ruleOfLogin(request);
         if (rule != null && rule.allows()) {
             reportOverriddenDenial(request);
         }

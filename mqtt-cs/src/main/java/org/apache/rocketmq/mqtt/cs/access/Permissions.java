@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.access;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,9 +43,6 @@ public final class Permissions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Permissions.class);
     private static final TopicFilter ALL_TOPICS = new TopicFilter("#");
-
-    /** Stands for {@code #} in a sample topic, so that rules with {@code +} do not match it. */
-    private static final String MANY_LEVELS = "~/".repeat(15) + '~';
 
     private final ClientLimits limits;
     private final Authorizer authorizer;
@@ -226,9 +221,7 @@ public final class Permissions {
 
     /** The rights in which two logins can differ: to all topics, and to those that their rules name. */
     public List<Right> rightsToCompare(Person one, Person other) {
-        return Stream.concat(
-                        Stream.of(ALL_TOPICS),
-                        Stream.of(one, other).flatMap(each -> topicsInRulesOf(each, rule -> true)))
+        return Stream.concat(Stream.of(ALL_TOPICS), Stream.of(one, other).flatMap(this::topicsInRulesOf))
                 .distinct()
                 .flatMap(topics -> Stream.of(new Right(topics, false), new Right(topics, true)))
                 .toList();
@@ -236,15 +229,40 @@ public final class Permissions {
 
     /** The parts of the topic tree in which the holder of a session may read what another login may not. */
     public List<TopicFilter> areasToCompare(Person holder, Person next) {
-        Set<TopicFilter> denied =
-                topicsInRulesOf(next, rule -> !rule.allows()).collect(Collectors.toCollection(HashSet::new));
-        topicsInRulesOf(holder, rule -> !rule.allows()).forEach(denied::remove);
-        Stream<TopicFilter> crossings = topicsInRulesOf(holder, Rule::allows)
-                .flatMap(allowed -> denied.stream()
-                        .flatMap(each -> Stream.ofNullable(FilterComparison.intersection(allowed, each))));
-        return Stream.concat(rightsToCompare(holder, next).stream().map(Right::topics), crossings)
+        Set<Area> ofHolder = readingRulesOf(holder);
+        Set<Area> ofNext = readingRulesOf(next);
+        List<Area> denied = ofNext.stream().filter(each -> !each.rule.allows()).toList();
+        List<Area> deniedToNext =
+                denied.stream().filter(each -> !each.isAlsoIn(ofHolder)).toList();
+        // two rules that apply to both logins have the same order for both, so they make no difference
+        Stream<TopicFilter> crossings = ofHolder.stream()
+                .filter(each -> each.rule.allows())
+                .flatMap(allowed -> (allowed.isAlsoIn(ofNext) ? deniedToNext : denied)
+                        .stream()
+                                .flatMap(each ->
+                                        Stream.ofNullable(FilterComparison.intersection(allowed.topics, each.topics))));
+        return Stream.of(
+                        rightsToCompare(holder, next).stream().map(Right::topics),
+                        deniedToNext.stream().map(Area::topics),
+                        crossings)
+                .flatMap(areas -> areas)
                 .distinct()
                 .toList();
+    }
+
+    /** The topics that a rule names for one login. */
+    private record Area(Rule rule, TopicFilter topics) {
+        boolean isAlsoIn(Set<Area> ofOtherLogin) {
+            return rule.network() == null && ofOtherLogin.contains(this);
+        }
+    }
+
+    private Set<Area> readingRulesOf(Person person) {
+        return rulesOf(person)
+                .filter(rule -> rule.actions().includes(Rule.Actions.SUBSCRIBE))
+                .flatMap(rule -> Stream.ofNullable(rule.pattern())
+                        .map(pattern -> new Area(rule, pattern.filterOrWidest(person))))
+                .collect(Collectors.toSet());
     }
 
     /** Whether only the holder gets the topics of an area through a filter, apart from those that narrower rules name. */
@@ -254,19 +272,24 @@ public final class Permissions {
         if (common == null) {
             return false;
         }
-        String sample = common.value().replace('+', '~').replace("#", MANY_LEVELS);
-        if (TopicName.fault(sample) != null) {
-            return true; // too long to tell
-        }
-        TopicName topic = new TopicName(sample);
-        return mayRead(holder, topic, qos) && !(maySubscribeInPart(next, filter, qos) && mayRead(next, topic, qos));
+        boolean isAccepted = maySubscribeInPart(next, filter, qos);
+        return FilterComparison.samplesOf(common).anyMatch(sample -> {
+            if (TopicName.fault(sample) != null) {
+                return true; // too long to tell
+            }
+            TopicName topic = new TopicName(sample);
+            return mayRead(holder, topic, qos) && !(mayRead(next, topic, qos) && isAccepted);
+        });
     }
 
-    private Stream<TopicFilter> topicsInRulesOf(Person person, Predicate<Rule> selected) {
+    private Stream<Rule> rulesOf(Person person) {
         return Stream.concat(LoginAuthorizer.rulesOf(person).stream(), gatewayRules.get())
                 .filter(rule -> rule.user().matches(person.user())
-                        && rule.client().matches(person.client().value()))
-                .filter(selected)
+                        && rule.client().matches(person.client().value()));
+    }
+
+    private Stream<TopicFilter> topicsInRulesOf(Person person) {
+        return rulesOf(person)
                 .flatMap(rule -> Stream.ofNullable(rule.pattern()))
                 .flatMap(pattern -> Stream.ofNullable(pattern.filterFor(person)));
     }

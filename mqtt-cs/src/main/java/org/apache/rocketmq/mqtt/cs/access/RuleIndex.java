@@ -24,6 +24,11 @@ final class RuleIndex {
         String valueOf(int property);
 
         boolean isMatch(Rule rule);
+
+        /** Whether a rule that allows also needs only one of several values. */
+        default boolean acceptsPart() {
+            return false;
+        }
     }
 
     private final int firstLine;
@@ -79,6 +84,7 @@ final class RuleIndex {
         private final Map<String, RuleIndex> byText = new HashMap<>();
         private final Map<String, RuleIndex> byPrefix = new HashMap<>();
         private final List<RuleIndex> forSeveralValues = new ArrayList<>();
+        private final List<RuleIndex> all = new ArrayList<>();
         private final int[] prefixLengths;
 
         Branches(int property, Map<NamePattern, List<RuleKeys>> parts) {
@@ -86,6 +92,7 @@ final class RuleIndex {
             parts.forEach((key, part) -> {
                 RuleIndex branch = new RuleIndex(part, property + 1);
                 (key.isPrefix() ? byPrefix : byText).put(key.text(), branch);
+                all.add(branch);
                 if (branch.hasDenials || key.equals(NamePattern.ANY)) {
                     forSeveralValues.add(branch);
                 }
@@ -102,7 +109,7 @@ final class RuleIndex {
             String value = search.valueOf(property);
             Rule first = found;
             if (value == null) {
-                for (RuleIndex branch : forSeveralValues) {
+                for (RuleIndex branch : search.acceptsPart() ? all : forSeveralValues) {
                     first = branch.first(search, first);
                 }
                 return first;

@@ -88,8 +88,12 @@ final class TopicPattern {
      * Otherwise a client could choose a name to evade the rule.
      */
     boolean mayMatch(Person person, TopicName topic) {
+        return filterOrWidest(person).matches(topic);
+    }
+
+    TopicFilter filterOrWidest(Person person) {
         TopicFilter filter = filterFor(person);
-        return (filter == null ? widest : filter).matches(topic);
+        return filter == null ? widest : filter;
     }
 
     /** Whether the pattern matches every topic that the filter matches. */
@@ -100,7 +104,6 @@ final class TopicPattern {
 
     /** Whether the pattern matches any topic that the filter matches. For rules that deny, see {@link #mayMatch}. */
     boolean overlaps(Person person, TopicFilter requested) {
-        TopicFilter filter = filterFor(person);
-        return FilterComparison.overlap(filter == null ? widest : filter, requested);
+        return FilterComparison.overlap(filterOrWidest(person), requested);
     }
 }

@@ -168,7 +168,7 @@ final class RetainedQuery {
     }
 
     private boolean comesLive(Message message) {
-        if (deduplicator == null || message.revision() <= revision) {
+        if (deduplicator == null || message.revision() <= revision || subscription.withholds(message)) {
             return false;
         } else if (revision == 0) {
             return deduplicator.cameLive(message);

@@ -121,7 +121,7 @@ final class Succession {
                                 .thenApply(standing -> standing == Standing.REMOVED ? Outcome.FRESH : Outcome.REFUSED));
     }
 
-    /** An earlier release has stored the session, so only the names in its filters can show whose it is. */
+    /** The session has the format of an earlier release, so only the names in its filters can show whose it is. */
     private CompletionStage<Outcome> withoutHolder(Person next, Map<TopicFilter, Qos> filters, SessionOwner asking) {
         Set<Evidence> found = EnumSet.noneOf(Evidence.class);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
@@ -135,7 +135,7 @@ final class Succession {
 
     private Evidence evidenceOf(Person next, TopicFilter filter, Qos qos) {
         List<String> levels = levelsOf(filter);
-        if (checks.mayHave(next, filter, qos)) {
+        if (checks.mayHave(next, filter, qos) || permissions.maySubscribeInPart(next, filter, qos)) {
             if (isReservedFor(next.user(), next, filter, qos)) {
                 return Evidence.OF_THIS_USER;
             }

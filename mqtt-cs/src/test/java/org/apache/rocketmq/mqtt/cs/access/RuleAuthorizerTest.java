@@ -16,12 +16,15 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.QueueAction;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
+import org.apache.rocketmq.mqtt.common.port.LoginRules;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.access.RuleListing.Line;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RuleAuthorizerTest {
 
@@ -267,5 +270,34 @@ final class RuleAuthorizerTest {
         Files.writeString(file, "allow publish topic=d/%c\n");
         reloadTwice(rules);
         assertThat(rules.listing().warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'#', '', true",
+        "d/+/cmd, '', true",
+        "+/news, '', true",
+        "d/bob/#, '', false",
+        "up/#, '', false",
+        "hidden/#, '', false",
+        "'#', deny both, false",
+        "d/#, deny subscribe topic=d/#, false",
+        "d/#, deny subscribe topic=d/+/+/#, true",
+        "e/#, allow subscribe topic=e/1, true"
+    })
+    void aPartialSubscriptionNeedsATopicThatItsClientMayRead(String filter, String ofLogin, boolean isAllowed)
+            throws IOException {
+        RuleAuthorizer rules = open("""
+                allow both topic=d/%u/#
+                allow subscribe filter=all/news
+                allow publish topic=up/#
+                deny both topic=hidden/+
+                allow both topic=hidden/1
+                allow partial
+                """);
+        Person client = new Person(WHO.client(), "alice", WHO.address(), LoginRules.of(ofLogin));
+
+        assertThat(new LoginAuthorizer(rules).maySubscribeInPart(client, new TopicFilter(filter), Qos.AT_LEAST_ONCE))
+                .isEqualTo(isAllowed);
     }
 }

@@ -87,7 +87,7 @@ final class RetainedSenderTest {
         for (int i = 0; i < count; i++) {
             CompletionStage<Long> unused = store.put(
                     new Message(new TopicName("t/" + i), Payload.of(new byte[size]), qos, true, null),
-                    new RetainedStore.Origin.Backend(1));
+                    new RetainedStore.Origin.Backend(1, false));
         }
     }
 
@@ -284,5 +284,19 @@ final class RetainedSenderTest {
         sendRetained(subscription, "#");
         assertThat(session.sources.deliverBatch()).isZero();
         assertThat(store.finds).isZero();
+    }
+
+    @Test
+    void doesNotAwaitTheLiveMessagesOfForbiddenTopics() {
+        retain(5, Qos.AT_MOST_ONCE, 500_000);
+        QueueSubscription subscription = subscribe("t/#", Qos.AT_MOST_ONCE);
+        subscription.restrictTo(topic -> false);
+        assertThat(subscription.deduplicator).isNotNull();
+        retain(9, Qos.AT_MOST_ONCE, 500_000);
+
+        deliverAll();
+
+        assertThat(fakes.meters.count("mqtt_withheld")).isEqualTo(9);
+        assertThat(subscription.deduplicator).isNull();
     }
 }

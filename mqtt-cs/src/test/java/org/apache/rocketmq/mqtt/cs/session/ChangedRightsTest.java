@@ -201,7 +201,7 @@ final class ChangedRightsTest {
 
     @Test
     void aHigherQosRestrictsASubscriptionAndDoesNotRaiseThatOfAnother() {
-        users.rules = LoginRules.of("allow both qos<=0\nallow partial\ndeny both");
+        users.rules = LoginRules.of("allow both qos<=0\nallow both topic=c\nallow partial\ndeny both");
         TestClient client = gateway.connect("c");
         client.subscribe("a", 0);
         client.subscribe("#", 0);

@@ -154,6 +154,9 @@ final class SuccessionTest {
         "'#', allow both topic=d/#, deny partial;allow both topic=d/#, false",
         "'#', deny both topic=d/x;allow both topic=d/#, deny both topic=d/#, false",
         "'#', allow both topic=d/+, deny both topic=+/x;allow both topic=d/+, false",
+        "s/#, allow both topic=s/+/x;deny both topic=s/hq/#;allow both topic=s/#, deny both topic=s/hq/#;allow both topic=s/#, false",
+        "'#', deny publish topic=+/x;allow both topic=d/+, deny both topic=+/x;allow both topic=d/+, false",
+        "'#', allow both topic=d/#, allow both topic=d/+/#, false",
         "$a/#, deny both topic=$a/x;allow both, deny both, false",
         "e/#, allow both topic=d/%u/#, allow both topic=d/%u/#, true"
     })
@@ -166,5 +169,31 @@ final class SuccessionTest {
                         subscribedTo("all " + filter),
                         null))
                 .isCompletedWithValue(isGranted ? Outcome.GRANTED : Outcome.REFUSED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alice, bob, REFUSED", "bob, alice, GRANTED", "bob, carol, GRANTED"})
+    void seesAnExceptionBeforeACommonDenial(String holder, String next, Outcome expected) {
+        LoginRules rules = LoginRules.of("""
+                allow subscribe user=alice topic=site/+/secret
+                deny subscribe topic=site/hq/#
+                allow subscribe topic=site/#
+                allow partial
+                deny both""");
+
+        assertThat(decide(
+                        new Person(CLIENT, holder, "192.0.2.1", rules),
+                        new Person(CLIENT, next, "192.0.2.1", rules),
+                        subscribedTo("site/news site/#"),
+                        null))
+                .isCompletedWithValue(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'#', GRANTED", "home/+/cmd, GRANTED", "old/+, REFUSED", "home/you/# #, REFUSED"})
+    void keepsAPartialSubscriptionOfASessionWithoutOwner(String filters, Outcome expected) {
+        Person device = login("me", "allow partial\n" + only("both", "home/%u/# %u/#"));
+
+        assertThat(decide(null, device, subscribedTo(filters), null)).isCompletedWithValue(expected);
     }
 }
