@@ -39,7 +39,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <root>${maven.multiModuleProjectDirectory}</root>
     <build.folder>target</build.folder>
-    <!-- Test classes at the same time, each in a JVM of its own. Three modules are built at once (.mvn/maven.config), so only the first and the last have more. -->
+    <!-- Test classes at the same time, each in a JVM of its own. Two modules are built at once (.mvn/maven.config), so only the first and the last have more. -->
     <tests.at.once>1</tests.at.once>
     <!-- Flags that only newer JDKs know; the profiles at the end fill them. -->
     <jdk.test.flags/>
