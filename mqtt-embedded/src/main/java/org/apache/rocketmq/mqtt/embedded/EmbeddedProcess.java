@@ -28,7 +28,6 @@ public final class EmbeddedProcess implements AutoCloseable {
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-XX:MetaspaceSize=256m", // otherwise loading classes causes several full collections
-            "-Dio.netty.jfr.enabled=false", // as in the scripts
             "-XX:+IgnoreUnrecognizedVMOptions", // only Linux has the next one
             "-XX:+UseTransparentHugePages",
             "-XX:+UnlockDiagnosticVMOptions",
