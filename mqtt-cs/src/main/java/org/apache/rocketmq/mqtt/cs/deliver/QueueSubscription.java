@@ -108,7 +108,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         return absence != null && absence.mayInclude(message, broker);
     }
 
-    /** @param topics those whose messages are delivered from now on; null for all */
+    /** Delivers only the topics that pass this test from now on. Null allows all topics. */
     public void restrictTo(@Nullable Predicate<TopicName> topics) {
         readable = topics;
     }

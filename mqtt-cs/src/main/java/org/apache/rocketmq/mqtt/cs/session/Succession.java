@@ -121,7 +121,7 @@ final class Succession {
                                 .thenApply(standing -> standing == Standing.REMOVED ? Outcome.FRESH : Outcome.REFUSED));
     }
 
-    /** The session has the format of an earlier release, so only the names in its filters can show whose it is. */
+    /** The session has no stored owner, so user names and client ids in its filters decide who gets it. */
     private CompletionStage<Outcome> withoutHolder(Person next, Map<TopicFilter, Qos> filters, SessionOwner asking) {
         Set<Evidence> found = EnumSet.noneOf(Evidence.class);
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
