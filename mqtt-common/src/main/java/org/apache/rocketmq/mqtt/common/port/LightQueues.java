@@ -99,6 +99,16 @@ public interface LightQueues {
          * that made the change, before the publisher's next message can appear in another queue. It does not block.
          */
         default void onChange() {}
+
+        /**
+         * The queue has had no message for minutes, and the store would like to free its memory.
+         *
+         * @param position in the commit log, behind its last message; 0 if it has had none
+         * @return true if the listener has passed all messages, and uses this object no more
+         */
+        default boolean onIdle(SharedQueue queue, long position) {
+            return false;
+        }
     }
 
     /**

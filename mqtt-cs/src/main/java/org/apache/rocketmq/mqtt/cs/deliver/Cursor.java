@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The position of one session in one light queue at one broker. It reads from the window that all subscribers share, and
  * fetches messages of its own if it falls behind. Event loop only; created when the first messages arrive from the
- * broker, ends with its subscription.
+ * broker, ends with its subscription or when the queue is idle.
  */
 final class Cursor {
 

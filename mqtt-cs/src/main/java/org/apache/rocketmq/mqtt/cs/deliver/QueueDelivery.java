@@ -31,8 +31,13 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     final PositionHeap.Entry<QueueDelivery> entry = new PositionHeap.Entry<>(this);
     final PositionHeap.Entry<QueueDelivery> entryAtMostOnce = new PositionHeap.Entry<>(this);
 
-    /** Null until the queue has messages at the broker. */
+    /** Null until the queue has messages at the broker, and again when it is idle. */
     private @Nullable Cursor cursor;
+
+    // What earlier cursors have reached.
+    private long sentUpTo = -1;
+    private long reachedOffset = -1;
+
     /** Null except in a retry queue. */
     private @Nullable RetriedCopies copies;
 
@@ -74,7 +79,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     @Override
     public long sentUpTo() {
-        return cursor == null ? -1 : cursor.sentUpTo();
+        return cursor == null ? sentUpTo : Math.max(sentUpTo, cursor.sentUpTo());
     }
 
     @Override
@@ -91,7 +96,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** See {@link Cursor#reachedOffset}. */
     long reachedOffset() {
-        return cursor == null ? -1 : cursor.reachedOffset();
+        return cursor == null || cursor.reachedOffset() < 0 ? reachedOffset : cursor.reachedOffset();
     }
 
     long backlog() {
@@ -100,7 +105,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     void messagesArrived(SharedQueue queue) {
         if (cursor == null) {
-            cursor = new Cursor(context, queue, subscription.from.at(broker), sentAhead, this);
+            cursor = new Cursor(context, queue, Math.max(subscription.from.at(broker), sentUpTo), sentAhead, this);
         }
         cursor.use(queue);
         if (!subscription.isOrdered) {
@@ -108,6 +113,18 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             skipUnwantedCopies();
         }
         onReady();
+    }
+
+    /** Returns false if the cursor still has messages to pass, or is that of a retry queue. */
+    boolean releaseCursor() {
+        if (cursor != null && copies == null && cursor.nextPosition() == Cursor.NONE) {
+            sentUpTo = sentUpTo();
+            reachedOffset = reachedOffset();
+            cursor.close();
+            cursor = null;
+            skipper = null;
+        }
+        return cursor == null;
     }
 
     @Override
@@ -126,7 +143,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
 
     /** Whether the session has got or passed messages of this broker, or knows that there are some. */
     boolean isUsed() {
-        return cursor != null || !sentAhead().isEmpty();
+        return cursor != null || sentUpTo >= 0 || !sentAhead().isEmpty();
     }
 
     @Override
@@ -137,7 +154,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
     /** See {@link Cursor#nextPosition}. */
     long nextPosition() {
         long position = Math.min(
-                cursor == null ? subscription.expectedFrom(broker) : cursor.nextPosition(),
+                cursor == null ? Math.max(subscription.expectedFrom(broker), sentUpTo) : cursor.nextPosition(),
                 subscription.unroutedFrom(broker));
         isUnreadable = isUnreadable && position != Cursor.NONE && peek() == null;
         return isUnreadable ? Cursor.NONE : position;

@@ -285,6 +285,12 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
         }
     }
 
+    @Override
+    boolean release(String broker) {
+        QueueDelivery delivery = find(broker);
+        return delivery == null || delivery.releaseCursor();
+    }
+
     /** The other queues of the session may have waited for messages of this one. */
     @Override
     void nothingNew() {

@@ -59,6 +59,9 @@ final class QueueWatch implements QueueListener {
 
         abstract void messagesArrived(SharedQueue shared);
 
+        /** Forgets the queue at a broker, if all its messages there are passed. */
+        abstract boolean release(String broker);
+
         /** The store has looked for messages and found no new ones. */
         abstract void nothingNew();
 
@@ -128,6 +131,21 @@ final class QueueWatch implements QueueListener {
             queueByBroker = Map.copyOf(all); // a fifth of the size, for each queue of a fleet
         }
         loop.scheduler.wake(subscriptions, each -> each.messagesArrived(queue));
+    }
+
+    @Override
+    public boolean onIdle(SharedQueue queue, long position) {
+        String broker = queue.broker();
+        if (!hasOneSubscription() || !subscriptions.get(0).release(broker)) {
+            return false;
+        }
+        Map<String, SharedQueue> rest = new HashMap<>(queueByBroker);
+        rest.remove(broker);
+        queueByBroker = Map.copyOf(rest);
+        if (position > from.at(broker)) {
+            from = from.with(broker, position); // so that a session that needs earlier messages asks the store again
+        }
+        return true;
     }
 
     /** A session keeps the position of the queue, and must learn of a change before it sends another queue's message. */

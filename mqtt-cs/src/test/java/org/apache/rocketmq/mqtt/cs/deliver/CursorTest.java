@@ -117,6 +117,24 @@ final class CursorTest {
     }
 
     @Test
+    void isReleasedOnlyAtTheEndAndItsSuccessorContinuesThere() {
+        queue.setWindow(0, 2, Qos.AT_LEAST_ONCE);
+        assertThat(subscription.release("b")).isFalse();
+        assertThat(merge.deliver(10)).isEqualTo(2);
+        var position = subscription.position();
+
+        assertThat(subscription.release("b")).isTrue();
+
+        assertThat(subscription.position()).isEqualTo(position);
+        assertThat(subscription.reachedOffsets()).isEqualTo(Map.of("b", 2L));
+        HandMade next = new HandMade();
+        next.setWindow(0, 3, Qos.AT_LEAST_ONCE);
+        subscription.messagesArrived(next);
+        assertThat(merge.deliver(10)).isEqualTo(1);
+        assertThat(next.locatedFrom).isEqualTo(1_002);
+    }
+
+    @Test
     void reportsThePositionBehindTheLastSentMessage() {
         assertThat(cursor.sentUpTo()).isEqualTo(-1);
         queue.setWindow(0, 5, Qos.AT_LEAST_ONCE);

@@ -113,6 +113,7 @@ public final class MissedMessageSweep implements AutoCloseable {
     }
 
     private void startRegularRound() {
+        queues.closeIdleReaders();
         if (!running) {
             List<Check> round = plan.takeRegular(cluster.brokers(), System.nanoTime());
             requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));

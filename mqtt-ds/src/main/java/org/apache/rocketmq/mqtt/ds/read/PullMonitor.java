@@ -27,6 +27,7 @@ final class PullMonitor {
     private long readTo = -1;
     private long unreadSinceNanos;
     private int replacedPulls;
+    private int idleSweeps;
 
     static final class Pull {
         /** Completes when the broker has no more work with it. */
@@ -76,8 +77,18 @@ final class PullMonitor {
     /** @return true if the reader was idle; the caller must then start reading */
     synchronized boolean startIfIdle() {
         boolean wasIdle = !reading;
+        idleSweeps = 0;
         reading = true;
         return wasIdle;
+    }
+
+    synchronized void countSweep() {
+        idleSweeps += reading ? 0 : 1;
+    }
+
+    /** How many sweeps have passed since the reader stopped; 0 while it reads. */
+    synchronized int idleSweeps() {
+        return idleSweeps;
     }
 
     /** @return false if messages arrived meanwhile; the reader must then continue */

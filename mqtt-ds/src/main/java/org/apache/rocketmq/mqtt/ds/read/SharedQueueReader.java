@@ -676,6 +676,25 @@ final class SharedQueueReader implements SharedQueue {
         longestBacklog.set(MAX_MESSAGES_PER_PULL);
     }
 
+    /** Counts a sweep. After so many without work, returns the log position behind the last message read; else -1. */
+    long idlePosition(int sweeps) {
+        long position = monitor.readTo() + 1;
+        monitor.countSweep();
+        return monitor.idleSweeps() >= sweeps ? position : -1;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Like {@link #close}. Returns false if the reader had work within so many sweeps, which another must then repeat. */
+    boolean closeAfter(int sweeps) {
+        closed = true; // first: whoever brings work later sees this
+        boolean isIdle = monitor.idleSweeps() >= sweeps;
+        close();
+        return isIdle;
+    }
+
     /** Stops reading. The current pull is ignored when it returns. */
     void close() {
         closed = true;

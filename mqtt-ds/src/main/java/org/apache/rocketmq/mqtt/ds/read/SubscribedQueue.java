@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** The subscribers of a light queue on this node, and its shared reader at each broker with messages. Thread-safe. */
 final class SubscribedQueue {
 
+    /** A reader takes more than a kilobyte, and a new one costs a search at the broker. Five minutes by default. */
+    static final int IDLE_SWEEPS = 10;
+
     private final QueueName name;
     private final ReaderFactory factory;
     private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet(1);
@@ -74,12 +77,48 @@ final class SubscribedQueue {
             return false;
         }
         closed = true;
-        readers.forEach((broker, reader) -> {
+        Map<Broker, SharedQueueReader> last = readers;
+        readers = Map.of();
+        last.forEach((broker, reader) -> {
             reader.close();
             arrivals.add(name, broker, reader.latestArrival());
         });
-        readers = Map.of();
         return true;
+    }
+
+    /** Closes idle readers, in each sweep. Those of several subscribers cost each of them little, and stay. */
+    void closeIdleReaders(EarlyArrivals arrivals) {
+        readers.forEach((broker, reader) -> {
+            long position = reader.idlePosition(IDLE_SWEEPS);
+            if (position >= 0 && subscribers.size() == 1) {
+                subscribers.forEach(
+                        only -> only.executor.execute(() -> closeIdle(only, broker, reader, position, arrivals)));
+            }
+        });
+    }
+
+    private void closeIdle(
+            Subscriber only, Broker broker, SharedQueueReader reader, long position, EarlyArrivals arrivals) {
+        if (reader.isClosed() || !only.listener.onIdle(reader, position)) {
+            return;
+        }
+        boolean isIdle;
+        synchronized (this) {
+            if (subscribers.size() != 1 || !subscribers.contains(only)) {
+                return;
+            }
+            if (position > only.from.at(broker.name())) {
+                only.from = only.from.with(broker.name(), position);
+            }
+            Map<Broker, SharedQueueReader> rest = new HashMap<>(readers);
+            rest.remove(broker);
+            readers = Map.copyOf(rest);
+            isIdle = reader.closeAfter(IDLE_SWEEPS);
+            arrivals.add(name, broker, reader.latestArrival());
+        }
+        if (!isIdle) {
+            onArrival(broker, reader.latestArrival(), null);
+        }
     }
 
     /** False if there is no subscriber, so that nothing reads the message. Parameters: see {@link ArrivalListener}. */
@@ -97,6 +136,9 @@ final class SubscribedQueue {
         if (reader != null) {
             reader.expect(position);
             signalChange();
+            if (reader.isClosed()) {
+                expect(broker, position);
+            }
         }
     }
 
@@ -171,6 +213,9 @@ final class SubscribedQueue {
         if (reader != null) {
             signalChange();
             reader.checkFrom(found);
+            if (reader.isClosed()) {
+                check(broker);
+            }
         }
     }
 
@@ -246,7 +291,7 @@ final class SubscribedQueue {
         return subscribers.stream().anyMatch(subscriber -> subscriber.isResumed);
     }
 
-    void signal(SharedQueue reader) {
+    void signal(SharedQueueReader reader) {
         subscribers.forEach(subscriber -> subscriber.signal(reader));
     }
 
@@ -261,7 +306,7 @@ final class SubscribedQueue {
     }
 
     /** Signals subscribers that need messages from before the reader's start: they came while it was looked up. */
-    void signalOlder(SharedQueue reader, long start) {
+    void signalOlder(SharedQueueReader reader, long start) {
         for (Subscriber subscriber : subscribers) {
             if (subscriber.from.at(reader.broker()) < start) {
                 subscriber.signal(reader);
@@ -283,7 +328,9 @@ final class SubscribedQueue {
     /** Notifies the listener of one subscription on its executor, once for all messages until it runs. Thread-safe. */
     static final class Subscriber {
 
-        final StartPoint from;
+        /** Moves on when an idle reader is closed. */
+        volatile StartPoint from;
+
         final boolean isResumed;
         private final QueueListener listener;
         private final Executor executor;
@@ -297,12 +344,14 @@ final class SubscribedQueue {
             this.executor = executor;
         }
 
-        void signal(SharedQueue queue) {
+        void signal(SharedQueueReader queue) {
             listener.onChange();
             if (pending.add(queue)) {
                 executor.execute(() -> {
                     pending.remove(queue); // first, so that messages that arrive during the call are signalled again
-                    listener.onNews(queue);
+                    if (!queue.isClosed()) {
+                        listener.onNews(queue);
+                    }
                 });
             }
         }

@@ -314,6 +314,10 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         return fromOthers.sum();
     }
 
+    void closeIdleReaders() {
+        queues.values().forEach(queue -> queue.closeIdleReaders(earlyArrivals));
+    }
+
     Collection<SubscribedQueue> all() {
         return queues.values();
     }

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -24,6 +26,8 @@ import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.LightQueues.QueueListener;
+import org.apache.rocketmq.mqtt.common.port.SharedQueue;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -41,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads from a broker that loses messages, or stores one during a check. */
 final class SharedQueueReaderTest {
@@ -64,6 +70,7 @@ final class SharedQueueReaderTest {
     private volatile long pulledFrom = -1;
     private Broker broker;
     private QueueReader calls;
+    private QueueReaderContext context;
     private SharedQueueReader reader;
     private final SubscribedQueue subscribed = new SubscribedQueue(QUEUE, (queue, at, start) -> reader);
 
@@ -78,19 +85,16 @@ final class SharedQueueReaderTest {
         LmqMeters lmqMeters = new LmqMeters(meters);
         calls = new QueueReader(
                 cluster.calls(), Buckets.ownQueue(cluster.calls(), broker, QUEUE), lmqMeters, new RecentBursts());
-        reader = new SharedQueueReader(
-                subscribed,
-                calls,
-                0,
-                new QueueReaderContext(
-                        scheduler,
-                        new EventLoops(),
-                        HOLD_MILLIS,
-                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
-                        lmqMeters,
-                        cluster.commitLogs()::refresh,
-                        (queue, at, position) -> {},
-                        new SharedEntries(cluster.calls(), (queue, at, position) -> {})));
+        context = new QueueReaderContext(
+                scheduler,
+                new EventLoops(),
+                HOLD_MILLIS,
+                new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
+                lmqMeters,
+                cluster.commitLogs()::refresh,
+                (queue, at, position) -> {},
+                new SharedEntries(cluster.calls(), (queue, at, position) -> {}));
+        reader = new SharedQueueReader(subscribed, calls, 0, context);
     }
 
     @AfterEach
@@ -289,6 +293,56 @@ final class SharedQueueReaderTest {
     private SubscribedQueue.Subscriber returning(long position) {
         StartPoint from = new StartPoint(Map.of(broker.name(), broker.positionOf(position)));
         return new SubscribedQueue.Subscriber(from, true, shared -> {}, Runnable::run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anIdleReaderIsClosedAndTheNextContinuesBehindIt(boolean messageComesMeanwhile) {
+        SubscribedQueue own =
+                new SubscribedQueue(QUEUE, (of, at, start) -> new SharedQueueReader(of, calls, start, context));
+        List<Long> received = new CopyOnWriteArrayList<>();
+        Runnable publish = () -> {
+            holds = true;
+            queue = List.of(100L, 200L);
+            own.onArrival(broker, 200, null);
+        };
+        QueueListener listener = new QueueListener() {
+            private volatile @Nullable SharedQueue released;
+
+            @Override
+            public void onNews(SharedQueue shared) {
+                MessageWindow window = shared.window();
+                for (long at = window.first(); at < window.end() && !shared.equals(released); at++) {
+                    received.add(window.get(at).commitLogOffset());
+                }
+            }
+
+            @Override
+            public boolean onIdle(SharedQueue shared, long position) {
+                released = shared;
+                if (messageComesMeanwhile) {
+                    publish.run();
+                }
+                return true;
+            }
+        };
+        own.add(new SubscribedQueue.Subscriber(StartPoint.EARLIEST, true, listener, Runnable::run));
+        holds = false;
+        queue = List.of(100L);
+        own.onArrival(broker, 100, null);
+        SharedQueueReader first = Objects.requireNonNull(own.readers().get(broker));
+
+        await().atMost(20, SECONDS).until(() -> {
+            own.closeIdleReaders(new EarlyArrivals());
+            return first.isClosed();
+        });
+        if (!messageComesMeanwhile) {
+            assertThat(own.readers()).isEmpty();
+            publish.run();
+        }
+
+        await().atMost(20, SECONDS).until(() -> received.contains(200L));
+        assertThat(received).containsExactly(100L, 200L);
     }
 
     private void readThreeMessages() {
