@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.common.runtime;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,12 +13,15 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThreadScheduler.class);
 
-    private final ScheduledThreadPoolExecutor executor;
+    private final ScheduledExecutorService executor;
 
     public ThreadScheduler(String threadName) {
-        executor = new ScheduledThreadPoolExecutor(1, DaemonThreads.named(threadName));
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this(DaemonThreads.timer(threadName));
+    }
+
+    /** @param executor has one thread, and is shut down with this scheduler */
+    public ThreadScheduler(ScheduledExecutorService executor) {
+        this.executor = executor;
     }
 
     @Override
