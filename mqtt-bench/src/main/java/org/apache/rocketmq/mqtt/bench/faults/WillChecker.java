@@ -8,11 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
@@ -89,11 +86,13 @@ final class WillChecker {
         for (Cause cause : Cause.values()) {
             List<Long> took = new ArrayList<>();
             int excused = 0;
+            int postponed = 0;
             for (Will will : wills) {
                 Deadline deadline = circumstances.deadline(will.gateway, will.accepted, will.ended);
                 if (will.end == End.DIED && deadline.cause == cause && deadline.excused) {
                     excused++;
                 } else if (will.end == End.DIED && deadline.cause == cause) {
+                    postponed += deadline.due - deadline.from > circumstances.allowed(cause) ? 1 : 0;
                     Long first = firstArrivals.get(will.stamp);
                     if (first != null && first - deadline.due > 0) {
                         late++;
@@ -105,6 +104,7 @@ final class WillChecker {
             }
             RecoveryTimes.Spread spread = RecoveryTimes.Spread.of(took);
             Map<String, Object> row = Report.map("wills", cause.text, "judged_for_time", spread.count());
+            row.put("postponed", postponed);
             row.put("excused", excused);
             row.put("median_ms", spread.median());
             row.put("worst_ms", spread.worst());
@@ -141,7 +141,7 @@ final class WillChecker {
      * When a will is due, by {@link System#nanoTime()}.
      *
      * @param from what lateness counts from
-     * @param excused from being in time, but not from being published once
+     * @param excused no watcher could see it before the end of the run; it must still be published once
      */
     record Deadline(Cause cause, long from, long due, boolean excused) {}
 
@@ -158,7 +158,7 @@ final class WillChecker {
      * @param lease of a gateway
      * @param silence after which a gateway ends a connection: one and a half times the keep-alive
      * @param margin for publishing and delivering
-     * @param warm wills from before then are excused, since every process has just started
+     * @param warm the time of a will begins then at the earliest, since every process has just started
      */
     record Times(Duration lease, Duration silence, Duration margin, long warm) {}
 
@@ -175,48 +175,68 @@ final class WillChecker {
         /** How late a client may notice that its gateway was killed. */
         private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+        private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
         /** Of a will whose connection was accepted and ended then. */
         Deadline deadline(int gateway, long accepted, long from) {
             for (InjectedFault fault : faults) {
                 long noticed = from - fault.begun;
                 if (fault.killed(gateway) && fault.begun - accepted > 0 && noticed > 0 && noticed < NOTICE_NANOS) {
-                    long due = fault.begun + allowed(Cause.GATEWAY_KILLED);
-                    boolean excused = gateways == 1 || othersThan(fault).anyMatch(f -> f.touches(fault.begun, due));
-                    return new Deadline(Cause.GATEWAY_KILLED, fault.begun, due, excused);
+                    return firstChance(Cause.GATEWAY_KILLED, gateway, gateways == 1 ? null : fault, fault.begun);
                 }
             }
             InjectedFault own = faults.stream()
                     .filter(fault -> fault.hitClientsOf(gateway) && fault.touches(from, from))
                     .findFirst()
                     .orElse(null);
-            Cause cause = own == null || own.fault.kind() == Fault.Kind.CUT ? Cause.SEEN : Cause.UNSEEN;
-            long due = from + allowed(cause);
-            return new Deadline(cause, from, due, from - times.warm < 0 || isExcused(gateway, own, from, due));
+            boolean isSeen = own == null || own.fault.kind() == Fault.Kind.CUT;
+            return firstChance(isSeen ? Cause.SEEN : Cause.UNSEEN, gateway, null, from);
         }
 
-        /** A fault of other gateways excuses only if no watcher was at a gateway without a fault. */
-        private boolean isExcused(int gateway, @Nullable InjectedFault own, long from, long due) {
-            boolean disturbed = othersThan(own)
-                    .filter(fault -> !fault.isOfGateways() || fault.involves(gateway))
-                    .anyMatch(fault -> fault.touches(from - calm(fault), due));
-            Set<Integer> suffering = new TreeSet<>();
-            faults.stream()
-                    .filter(fault -> fault.isOfGateways() && fault.touches(from, due))
-                    .forEach(fault -> IntStream.rangeClosed(1, gateways)
-                            .filter(fault::involves)
-                            .forEach(suffering::add));
-            return disturbed
-                    || stays.stream().noneMatch(stay -> stay.covers(from, due) && !suffering.contains(stay.gateway));
+        /** The will is due when its allowed time has passed once without a fault that prevents it. */
+        private Deadline firstChance(Cause cause, int gateway, @Nullable InjectedFault kill, long from) {
+            List<InjectedFault> others =
+                    faults.stream().filter(fault -> !fault.equals(kill)).toList();
+            int[] publishers = kill == null
+                    ? new int[] {gateway}
+                    : IntStream.rangeClosed(1, gateways).toArray();
+            long last = stays.stream().mapToLong(stay -> stay.to - from).max().orElse(0);
+            for (long wait = Math.max(0, times.warm - from); wait < last; wait += STEP_NANOS) {
+                long begin = from + wait;
+                long due = begin + allowed(cause);
+                boolean isPrevented = others.stream()
+                        .filter(fault -> IntStream.of(publishers).noneMatch(fault::hitClientsOf))
+                        .anyMatch(fault -> IntStream.of(publishers).anyMatch(at -> prevents(fault, at, begin, due)));
+                if (!isPrevented && isWatched(others, due - times.margin.toNanos(), due)) {
+                    return new Deadline(cause, from, due, false);
+                }
+            }
+            return new Deadline(cause, from, from + allowed(cause), true);
         }
 
-        private static long calm(InjectedFault fault) {
-            return fault.fault.family().equals("names") ? Scene.REGISTRATION_NANOS : CALM_NANOS;
+        private boolean isWatched(List<InjectedFault> others, long begin, long end) {
+            return stays.stream()
+                    .anyMatch(stay -> stay.covers(begin, end)
+                            && others.stream().noneMatch(fault -> prevents(fault, stay.gateway, begin, end)));
         }
 
-        /** Without faults of slaves, which delay nothing. */
-        private Stream<InjectedFault> othersThan(@Nullable InjectedFault own) {
-            return faults.stream()
-                    .filter(fault -> !fault.equals(own) && !fault.fault.family().equals("slave"));
+        /** Whether a fault keeps a gateway from publishing or delivering a will at some time from one moment to the other. */
+        private boolean prevents(InjectedFault fault, int gateway, long begin, long end) {
+            String family = fault.fault.family();
+            if (family.equals("names")) { // only the return of a broker needs the name server
+                return fault.touches(begin - Scene.REGISTRATION_NANOS, end)
+                        && faults.stream()
+                                .anyMatch(other -> other.fault.failsBroker() && other.touches(fault.begun, end));
+            }
+            if (fault.target.contains("gateway")) {
+                long calm = fault.killed(gateway) ? times.lease.toNanos() : CALM_NANOS;
+                return fault.involves(gateway) && fault.touches(begin - calm, end);
+            }
+            if (fault.lostLeader()) { // until the next is elected
+                return fault.begun - end <= 0 && fault.begun + CALM_NANOS - begin >= 0;
+            }
+            boolean isSpare = family.equals("slave") || fault.fault.target().startsWith(Targets.FOLLOWER);
+            return !isSpare && fault.touches(begin - CALM_NANOS, end);
         }
 
         private long allowed(Cause cause) {

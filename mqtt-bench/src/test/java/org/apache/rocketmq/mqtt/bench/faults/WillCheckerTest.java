@@ -20,6 +20,8 @@ import org.apache.rocketmq.mqtt.bench.load.DeliveryChecker.Receiver;
 import org.apache.rocketmq.mqtt.bench.load.Report;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WillCheckerTest {
     private static final Times TIMES =
@@ -103,15 +105,16 @@ class WillCheckerTest {
     }
 
     @Test
-    void reportsALateWillButNotAnExcusedOne() {
+    void reportsLateWillsAlsoAfterAFault() {
         fault(Kind.KILL, "broker-1", 200_000, 210_000);
         arrive(will(End.DIED, 100_000), 100_010, watchers);
         arrive(will(End.DIED, 120_000), 120_030, watchers);
         arrive(will(End.DIED, 140_000), 141_001, watchers);
+        arrive(will(End.DIED, 201_000), 216_000, watchers);
         arrive(will(End.DIED, 201_000), 220_000, watchers);
         assertThat(report().text())
-                .contains("FAULT: 1 wills late")
-                .containsPattern("connection ended +3 +1 +30 +1001 +1000");
+                .contains("FAULT: 2 wills late")
+                .containsPattern("connection ended +5 +2 +0 +1001 +19000 +1000");
     }
 
     private void fault(Kind kind, String target, long fromMillis, long toMillis) {
@@ -130,10 +133,6 @@ class WillCheckerTest {
         assertThat(deadline(3, 100_000)).isEqualTo(new Deadline(cause, millis(fromMillis), millis(dueMillis), false));
     }
 
-    private boolean isExcused() {
-        return deadline(3, 100_000).excused();
-    }
-
     @Test
     void aWillIsDueAtOnceIfTheGatewayCouldSeeTheEnd() {
         assertDeadline(Cause.SEEN, 100_000, 101_000);
@@ -148,7 +147,7 @@ class WillCheckerTest {
         fault(Kind.KILL, "gateway-2", 99_900, 105_000);
         faults.remove(0);
         assertDeadline(Cause.GATEWAY_KILLED, 99_900, 110_900);
-        assertThat(deadline(1, 100_000).excused()).isTrue(); // no other gateway can publish them
+        assertThat(deadline(1, 100_000).due()).isEqualTo(millis(126_100)); // no other gateway can publish them
     }
 
     @Test
@@ -158,50 +157,35 @@ class WillCheckerTest {
     }
 
     @Test
-    void aWillFromBeforeTheWarmUpIsExcused() {
-        assertThat(deadline(3, 49_999).excused()).isTrue();
-        assertThat(deadline(3, 50_000).excused()).isFalse();
+    void theTimeOfAWillBeginsAfterTheWarmUp() {
+        assertThat(deadline(3, 40_000).due()).isEqualTo(millis(51_000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "KILL, slave-1, 101000", "KILL, meta-follower, 101000", "KILL, names-1, 101000", "CUT, gateway-1>meta, 101000",
+        "CUT, gateway-1>broker-1, 101000", "PAUSE, gateway-1, 101000", "KILL, meta-leader, 104100",
+                "SLOW, meta-leader>meta, 116100",
+        "CUT, gateway-2>meta, 116100", "KILL, broker-1, 116100", "PAUSE, gateway-2, 116100", "PAUSE, front-1, 116100"
+    })
+    void aFaultPostponesAWillOnlyWhileItPreventsIt(Kind kind, String target, long dueMillis) {
+        fault(kind, target, 98_000, 110_000);
+        assertDeadline(Cause.SEEN, 100_000, dueMillis);
     }
 
     @Test
-    void anotherFaultAfterAKillExcusesUnlessItIsOfASlave() {
-        fault(Kind.KILL, "gateway-2", 99_900, 105_000);
-        fault(Kind.KILL, "slave-1", 101_000, 102_000);
-        assertThat(isExcused()).isFalse();
-        fault(Kind.SLOW, "gateway-1>gateway-3", 109_000, 120_000);
-        assertThat(isExcused()).isTrue();
-    }
-
-    @Test
-    void faultsOfMembersAndBrokersExcuseForSomeTimeAfterwards() {
-        fault(Kind.PAUSE, "meta-2", 80_000, 94_900);
-        fault(Kind.KILL, "names-1", 60_000, 69_900);
-        assertThat(isExcused()).isFalse();
-        fault(Kind.KILL, "broker-1", 80_000, 95_100);
-        assertThat(isExcused()).isTrue();
-        faults.remove(2);
-        fault(Kind.KILL, "names-1", 60_000, 70_100);
-        assertThat(isExcused()).isTrue();
-    }
-
-    @Test
-    void aFaultOfItsOwnGatewayExcuses() {
-        fault(Kind.PAUSE, "gateway-2", 100_500, 110_000);
-        assertThat(isExcused()).isTrue();
-    }
-
-    @Test
-    void aFaultOfAnotherGatewayExcusesOnlyIfNoWatcherWasElsewhere() {
+    void aFaultOfAnotherGatewayPostponesIfNoWatcherWasElsewhere() {
         fault(Kind.PAUSE, "gateway-1", 100_500, 110_000);
-        assertThat(isExcused()).isFalse();
         stays.remove(1);
-        assertThat(isExcused()).isTrue();
+        assertDeadline(Cause.SEEN, 100_000, 116_100);
     }
 
     @Test
-    void aWillIsExcusedWhileNoWatcherIsConnected() {
+    void aWillIsExcusedOnlyIfNoWatcherReturns() {
         stays.clear();
         stays.add(new Stay(1, 0, millis(100_500)));
-        assertThat(isExcused()).isTrue();
+        assertThat(deadline(3, 100_000).excused()).isTrue();
+        stays.add(new Stay(1, millis(103_000), millis(200_000)));
+        assertDeadline(Cause.SEEN, 100_000, 104_000);
     }
 }
