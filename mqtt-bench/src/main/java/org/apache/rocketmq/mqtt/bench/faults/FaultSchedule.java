@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Makes the faults of a run from a seed. At most two last at a time, of different families, so that a majority of the
  * metadata members and one of several brokers always run.
  */
-record FaultSchedule(int gateways, int brokers, Replication replication) {
+record FaultSchedule(int gateways, int brokers, Replication replication, boolean hasFront) {
     private static final int SHORTEST_MILLIS = 1_000;
     private static final int LONGEST_MILLIS = 12_000;
     private static final int MOST_DELAY_MILLIS = 300;
@@ -134,7 +134,7 @@ record FaultSchedule(int gateways, int brokers, Replication replication) {
         return IntStream.rangeClosed(1, count).mapToObj(i -> role + "-" + i).toList();
     }
 
-    /** Gateways, members and brokers about equally often, the name server less often. */
+    /** Gateways, members and brokers about equally often, the name server less often. A front gets about a third. */
     private List<String> processes() {
         List<String> targets = new ArrayList<>(List.of("names-1", Targets.LEADER, Targets.LEADER, Targets.FOLLOWER));
         for (int i = 0; i < 3; i++) {
@@ -142,6 +142,9 @@ record FaultSchedule(int gateways, int brokers, Replication replication) {
         }
         for (int i = 0; i < 2; i++) {
             targets.add("broker-" + (1 + i % brokers));
+        }
+        if (hasFront) {
+            targets.addAll(Collections.nCopies(targets.size() / 2, Layout.FRONT.toString()));
         }
         switch (replication) {
             case SLAVE -> targets.add("slave-1");

@@ -62,7 +62,8 @@ public final class FaultTest implements Scenario {
     static List<Fault> schedule(Options options, Setup setup, int seed) throws Options.UsageException {
         int millis = options.number("minutes") * 60_000;
         int gap = options.number("gap") * 1_000;
-        FaultSchedule schedule = new FaultSchedule(setup.gateways(), setup.brokers(), setup.replication());
+        FaultSchedule schedule =
+                new FaultSchedule(setup.gateways(), setup.brokers(), setup.replication(), options.on("front"));
         List<Fault> faults = schedule.make(seed, millis, gap, kinds(options));
         List<String> planned = options.choices("planned", FaultSchedule.PLANNED);
         if (options.on("front")) {

@@ -62,6 +62,7 @@ final class InjectedFault {
     /** Whether messages may have to wait for its end. The cluster must work without a member or a name server. */
     boolean mayHoldMessages() {
         return isOfGateways()
+                || fault.family().equals("front")
                 || fault.failsBroker()
                 || (fault.family().equals("meta") && fault.target().startsWith("gateway"));
     }

@@ -14,11 +14,20 @@ import org.apache.rocketmq.mqtt.bench.load.Options.UsageException;
 import org.junit.jupiter.api.Test;
 
 class FaultScheduleTest {
-    private static final FaultSchedule SCHEDULE = new FaultSchedule(3, 2, Replication.SLAVE);
+    private static final FaultSchedule SCHEDULE = new FaultSchedule(3, 2, Replication.SLAVE, false);
     private static final int HOUR_MILLIS = 3_600_000;
 
     private static List<Fault> schedule(long seed, int gapMillis, Set<Kind> kinds) {
         return SCHEDULE.make(seed, HOUR_MILLIS, gapMillis, kinds);
+    }
+
+    @Test
+    void hitsTheFrontOnlyIfThereIsOne() {
+        Set<Kind> kinds = EnumSet.of(Kind.KILL, Kind.PAUSE);
+        assertThat(new FaultSchedule(3, 2, Replication.NONE, true).make(7, HOUR_MILLIS, 5_000, kinds))
+                .extracting(Fault::type)
+                .contains("kill front", "pause front");
+        assertThat(schedule(7, 5_000, kinds)).extracting(Fault::family).doesNotContain("front");
     }
 
     @Test
@@ -147,7 +156,8 @@ class FaultScheduleTest {
 
     @Test
     void neverHitsBothReplicasInControllerMode() {
-        assertThat(new FaultSchedule(3, 2, Replication.CONTROLLER).make(7, HOUR_MILLIS, 5_000, EnumSet.of(Kind.KILL)))
+        assertThat(new FaultSchedule(3, 2, Replication.CONTROLLER, false)
+                        .make(7, HOUR_MILLIS, 5_000, EnumSet.of(Kind.KILL)))
                 .extracting(Fault::target)
                 .contains(Targets.REPLICA)
                 .doesNotContain("slave-1");
