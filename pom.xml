@@ -789,6 +789,7 @@
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
         <module>mqtt-example/store</module>
+        <module>mqtt-simulation</module>
       </modules>
       <dependencies>
         <dependency>

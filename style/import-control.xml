@@ -186,4 +186,14 @@
       <allow pkg="org.eclipse.paho"/>
     </subpackage>
   </subpackage>
+
+  <!-- Runs the others, so it may see them all. -->
+  <subpackage name="simulation">
+    <allow pkg="org.apache.rocketmq"/>
+    <allow pkg="io.netty"/>
+    <allow pkg="ch.qos.logback"/>
+    <allow pkg="com.google"/>
+    <allow pkg="com.rabbitmq.client"/>
+    <allow pkg="picocli"/>
+  </subpackage>
 </import-control>

@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- SPDX-License-Identifier: Apache-2.0 -->
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+    xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>org.apache.rocketmq.mqtt</groupId>
+    <artifactId>mqtt-parent</artifactId>
+    <version>2.0.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>mqtt-simulation</artifactId>
+  <description>A whole cluster on one thread, in simulated time. Not shipped.</description>
+
+  <properties>
+    <!-- This module is built last, and alone. -->
+    <tests.at.once>2</tests.at.once>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <!-- The launcher, and with it all modules of the gateway -->
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-distribution</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Packets of clients -->
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-common</artifactId>
+      <type>test-jar</type>
+      <scope>compile</scope>
+    </dependency>
+    <dependency>
+      <!-- The checkers of the fault runner -->
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-bench</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-mqtt</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only so that its files are there before: the contract test starts it as a process. -->
+      <groupId>${project.groupId}</groupId>
+      <artifactId>mqtt-rocketmq-4.9</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+</project>
