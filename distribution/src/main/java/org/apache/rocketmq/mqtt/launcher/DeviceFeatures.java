@@ -6,6 +6,7 @@ import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
@@ -67,7 +68,8 @@ final class DeviceFeatures {
             Gateways gateways,
             PauseDetector pauses,
             Scheduler scheduler,
-            Meters meters) {}
+            Meters meters,
+            Host host) {}
 
     private record Served(Forwarding forwarding, ServerSubscriptions subscriptions, NamedQueues queues) {}
 
@@ -79,8 +81,7 @@ final class DeviceFeatures {
         Replays replays = storage.replays();
         forwards = new StoredForwards(parts.bookmarks);
 
-        ReplyProofs replies =
-                new ReplyProofs(() -> parts.gateways.nodes().allSupport(Feature.FLEETS), System::currentTimeMillis);
+        ReplyProofs replies = new ReplyProofs(() -> parts.gateways.nodes().allSupport(Feature.FLEETS), parts.host);
         LateChecks rights = new LateChecks(
                 new Permissions(limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),
@@ -89,14 +90,16 @@ final class DeviceFeatures {
         DevicePorts whenDue = new DevicePorts(
                 DevicePorts.NONE.delays(),
                 storage.receipts().map(ReceiptDesk::withoutRefusals).orElse(none),
-                replays);
+                replays,
+                replies);
         DelayedMessages delays = new DelayedMessages(
                 delayed,
                 settings.delayed(),
                 storage.archive()::idOf,
-                new PublishStore(parts.store, parts.retained, whenDue, parts.pauses, parts.meters, false),
+                new PublishStore(parts.store, parts.retained, whenDue, parts.pauses, parts.meters, false, parts.host),
                 parts.pauses,
-                rights::mayPublishDelayed);
+                rights::mayPublishDelayed,
+                parts.host);
         Quotas quotas = parts.metadata.quotas();
         ports = new DevicePorts(
                 delays,
@@ -111,7 +114,7 @@ final class DeviceFeatures {
     }
 
     private void shareSecret(ReplyProofs replies) {
-        CompletionStage<String> unused = SharedSecret.load(parts.bookmarks, ReplyProofs.SECRET)
+        CompletionStage<String> unused = SharedSecret.load(parts.bookmarks, ReplyProofs.SECRET, parts.host)
                 .whenComplete((secret, fault) -> {
                     if (fault == null) {
                         replies.share(secret);
@@ -125,7 +128,9 @@ final class DeviceFeatures {
     private void join(Timetable timetable, TimetableWorker.Work work) {
         parts.gateways
                 .duties()
-                .join(timetable.name(), new TimetableWorker(timetable, work, parts.scheduler, parts.meters));
+                .join(
+                        timetable.name(),
+                        new TimetableWorker(timetable, work, parts.scheduler, parts.meters, parts.host));
     }
 
     DevicePorts ports() {

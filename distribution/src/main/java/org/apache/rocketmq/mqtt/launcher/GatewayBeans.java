@@ -4,8 +4,6 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +33,7 @@ import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -51,7 +50,6 @@ import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -95,6 +93,11 @@ class GatewayBeans {
     private static final long FILE_COMPARISON_MILLIS = 30_000;
     private static final long FIGURES_MILLIS = 1_000;
 
+    @Bean
+    Host host() {
+        return Host.system();
+    }
+
     @Bean(destroyMethod = "close")
     PrometheusMeters prometheus() {
         return new PrometheusMeters();
@@ -106,15 +109,15 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    ThreadScheduler scheduler() {
-        return new ThreadScheduler("mqtt-scheduler");
+    ThreadScheduler scheduler(Host host) {
+        return host.newScheduler("mqtt-scheduler");
     }
 
     /** The MQTT server updates them. Extensions may take the bean with its deprecated type. */
     @Bean
     @SuppressWarnings("deprecation")
-    Stalls stalls() {
-        return new Stalls();
+    Stalls stalls(Host host) {
+        return new Stalls(host::nanos);
     }
 
     @Bean(destroyMethod = "close")
@@ -159,9 +162,9 @@ class GatewayBeans {
 
     /** The regular check confirms that nothing was missed. Changes arrive without it. */
     @Bean
-    AccessFeed accessFeed(Metadata metadata, ThreadScheduler scheduler) {
-        AccessFeed feed = new AccessFeed(
-                metadata.access(), DaemonThreads.pool("mqtt-access", 1, Integer.MAX_VALUE), System::nanoTime);
+    AccessFeed accessFeed(Metadata metadata, ThreadScheduler scheduler, Host host) {
+        AccessFeed feed =
+                new AccessFeed(metadata.access(), host.newPool("mqtt-access", 1, Integer.MAX_VALUE), host::nanos);
         Scheduler.RepeatingTask unused = scheduler.every(AccessFeed.CHECK_MILLIS, feed::check);
         return feed;
     }
@@ -267,8 +270,9 @@ class GatewayBeans {
             Gateways gateways,
             ThreadScheduler scheduler,
             Traces traces,
-            Meters meters) {
-        Storage.Parts parts = new Storage.Parts(settings, routeTable, gateways, scheduler, meters);
+            Meters meters,
+            Host host) {
+        Storage.Parts parts = new Storage.Parts(settings, routeTable, gateways, scheduler, meters, host);
         if (settings.ownStore().isEmpty()) {
             return new RocketMqStorage(Objects.requireNonNull(dataServer), parts);
         }
@@ -343,7 +347,8 @@ class GatewayBeans {
             Gateways gateways,
             PauseDetector stalls,
             ThreadScheduler scheduler,
-            Meters meters) {
+            Meters meters,
+            Host host) {
         return new DeviceFeatures(
                 settings.devices(),
                 settings.connect().clientLimits(),
@@ -357,17 +362,18 @@ class GatewayBeans {
                         gateways,
                         stalls,
                         scheduler,
-                        meters));
+                        meters,
+                        host));
     }
 
     @Bean
-    History history(Authorizer authorizer) {
-        return new History(new LoginAuthorizer(authorizer), System::currentTimeMillis);
+    History history(Authorizer authorizer, Host host) {
+        return new History(new LoginAuthorizer(authorizer), host::millis);
     }
 
     @Bean
-    Traces traces(Nodes nodes) {
-        return new Traces(nodes.self(), System::currentTimeMillis);
+    Traces traces(Nodes nodes, Host host) {
+        return new Traces(nodes.self(), host::millis);
     }
 
     /** Closed after the MQTT server, because closing that disconnects clients, which are events. */
@@ -401,8 +407,8 @@ class GatewayBeans {
 
     /** The regular check only finds changes that another gateway could not report. */
     @Bean
-    Bans bans(Bookmarks bookmarks, ThreadScheduler scheduler) {
-        Bans bans = new Bans(bookmarks, System::currentTimeMillis);
+    Bans bans(Bookmarks bookmarks, ThreadScheduler scheduler, Host host) {
+        Bans bans = new Bans(bookmarks, host::millis);
         CompletionStage<Void> unusedFirst = bans.reload();
         Scheduler.RepeatingTask unused = scheduler.every(BAN_CHECK_MILLIS, () -> {
             CompletionStage<Void> unusedNext = bans.reload();
@@ -426,9 +432,10 @@ class GatewayBeans {
             Authorizer authorizer,
             Optional<AuthenticatorChain> authenticators,
             Optional<EventPublisher> publisher,
-            PrometheusMeters meters) {
+            PrometheusMeters meters,
+            Host host) {
         SystemReport system =
-                new SystemReport(Instant.now(), settings, storage.health(), metadata, publisher.orElse(null), meters);
+                new SystemReport(host.instant(), settings, storage.health(), metadata, publisher.orElse(null), meters);
         return new SelfReport(
                 durableState.nodeName(),
                 system,
@@ -440,9 +447,8 @@ class GatewayBeans {
     }
 
     @Bean
-    Traffic traffic(ClientEvents clientEvents, @Nullable DataServer dataServer) {
-        Traffic traffic = new Traffic(
-                new Refusals(clientEvents, System::currentTimeMillis), new TopicActivity(System::currentTimeMillis));
+    Traffic traffic(ClientEvents clientEvents, @Nullable DataServer dataServer, Host host) {
+        Traffic traffic = new Traffic(new Refusals(clientEvents, host::millis), new TopicActivity(host::millis));
         if (dataServer != null) {
             dataServer.observeServices(topic -> traffic.topics().add(topic, null));
         }
@@ -472,13 +478,14 @@ class GatewayBeans {
             Traces traces,
             Traffic traffic,
             DeviceFeatures deviceFeatures,
-            ThreadScheduler scheduler) {
+            ThreadScheduler scheduler,
+            Host host) {
         Map<String, Caller> callers = new HashMap<>();
         if (!settings.admin().token().isEmpty()) { // monitoring systems have it
             callers.put(settings.admin().token(), new Caller("adminToken", Role.VIEWER));
         }
         callers.put(localToken.secret(), new Caller("local", Role.ADMIN));
-        Tokens tokens = new Tokens(settings.apiTokens(), callers, InstantSource.system(), accessFeed);
+        Tokens tokens = new Tokens(settings.apiTokens(), callers, host, accessFeed);
         Scheduler.RepeatingTask unused = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), tokens::reload);
         Path folder = durableState.nodeFolder().path();
         ClientLimits limits = settings.connect().clientLimits();
@@ -517,11 +524,8 @@ class GatewayBeans {
                                 selfReport.access(),
                                 folder.resolve("charts")),
                         deviceFeatures.forApi()),
-                new Access(
-                        tokens,
-                        bans,
-                        new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), InstantSource.system())),
-                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), InstantSource.system()));
+                new Access(tokens, bans, new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), host)),
+                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host));
         Scheduler.RepeatingTask unusedFigures = scheduler.every(FIGURES_MILLIS, api::recordFigures);
         Scheduler.RepeatingTask unusedFiles = scheduler.every(FILE_COMPARISON_MILLIS, api::compareFiles);
         return api;

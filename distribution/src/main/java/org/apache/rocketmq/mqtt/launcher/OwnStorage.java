@@ -42,8 +42,8 @@ final class OwnStorage implements Storage {
         this.store = store;
         this.parts = parts;
         boolean hasPrivateP2p = parts.settings().store().hasPrivateP2p();
-        writer = new StoreWriter(store, parts.routes(), hasPrivateP2p, tracer, parts.meters());
-        queues = new StoreQueues(store);
+        writer = new StoreWriter(store, parts.routes(), hasPrivateP2p, tracer, parts.meters(), parts.host());
+        queues = new StoreQueues(store, parts.host());
         archive = new StoreArchive(store);
         subscribers = new SystemMessages(parts.routes(), writer::appendTo);
         receipts = new ReceiptDesk(

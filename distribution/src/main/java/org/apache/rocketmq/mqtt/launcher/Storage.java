@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
@@ -65,5 +66,6 @@ interface Storage extends AutoCloseable {
     void close();
 
     /** The beans that both kinds need. */
-    record Parts(Settings settings, RouteTable routes, Gateways gateways, Scheduler scheduler, Meters meters) {}
+    record Parts(
+            Settings settings, RouteTable routes, Gateways gateways, Scheduler scheduler, Meters meters, Host host) {}
 }

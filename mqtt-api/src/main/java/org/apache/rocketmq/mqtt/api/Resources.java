@@ -69,6 +69,7 @@ import org.apache.rocketmq.mqtt.api.resource.UserResource;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.subscription.Waits;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +146,7 @@ final class Resources {
         ApiPorts.Insight insight = ports.insight();
         Publisher publisher = new Publisher(
                 PublishStore.forBackends(
-                        messages.store(), messages.retained(), ports.devices().ports()),
+                        messages.store(), messages.retained(), ports.devices().ports(), Host.system()),
                 messages.archive(),
                 insight.topics(),
                 ports.devices().delayed());

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.api.resource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.SharedSecret;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -39,7 +40,7 @@ public final class AnswerTopics {
         if (known != null) {
             return CompletableFuture.completedStage(known);
         }
-        return SharedSecret.load(bookmarks, SECRET).thenApply(loaded -> {
+        return SharedSecret.load(bookmarks, SECRET, Host.system()).thenApply(loaded -> {
             secret = loaded;
             return loaded;
         });

@@ -19,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
 import org.apache.rocketmq.mqtt.api.subscription.Waits;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -56,7 +57,7 @@ final class PublisherTest {
 
     private Publisher newPublisher() {
         return new Publisher(
-                PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE),
+                PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 ApiPorts.Devices.missing().delayed());
@@ -150,7 +151,7 @@ final class PublisherTest {
             }
         };
         Publisher without = new Publisher(
-                PublishStore.forBackends(rocketMq, away, DevicePorts.NONE),
+                PublishStore.forBackends(rocketMq, away, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
                 ApiPorts.Devices.missing().delayed());

@@ -33,7 +33,8 @@ public record DelayedMessages(
         BiFunction<TopicName, String, String> ids,
         PublishStore store,
         PauseDetector pauses,
-        BiFunction<Person, Message, CompletionStage<Boolean>> rights)
+        BiFunction<Person, Message, CompletionStage<Boolean>> rights,
+        Host host)
         implements Delays, TimetableWorker.Work {
     public static final String TIMETABLE = "delayed";
 
@@ -50,12 +51,12 @@ public record DelayedMessages(
 
     @Override
     public CompletionStage<Void> add(Message message, String key, boolean mayBePublished, @Nullable Person author) {
-        String fault = SpecialTopics.faultOf(message.topic());
+        String fault = SpecialTopics.faultOf(message.topic(), host);
         DelayedTopic delayed = DelayedTopic.parse(message.topic());
         if (fault != null || delayed == null) { // a will of an earlier release was never checked
             return CompletableFuture.failedStage(new GatewayException(Category.REFUSED, "topic: " + fault));
         }
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         long dueAt = delayed.dueAtMillis(now);
         PublishProperties properties = message.properties();
         Message later = new Message(

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -48,6 +47,7 @@ public final class PublishStore {
     /** For plug-ins of an earlier build, whose {@link RetainedStore} returns no revisions. */
     private static final long LOWEST_REVISION = 1;
 
+    private final Host host;
     private final MessageStore store;
     private final RetainedStore retained;
     private final PauseDetector pauses;
@@ -98,8 +98,19 @@ public final class PublishStore {
             DevicePorts devices,
             PauseDetector pauses,
             Meters meters,
+            boolean hasStatistics,
+            Host host) {
+        this(store, retained, devices, pauses, meters::discard, hasStatistics, host);
+    }
+
+    public PublishStore(
+            MessageStore store,
+            RetainedStore retained,
+            DevicePorts devices,
+            PauseDetector pauses,
+            Meters meters,
             boolean hasStatistics) {
-        this(store, retained, devices, pauses, meters::discard, hasStatistics);
+        this(store, retained, devices, pauses, meters, hasStatistics, Host.system());
     }
 
     private PublishStore(
@@ -108,7 +119,9 @@ public final class PublishStore {
             DevicePorts devices,
             PauseDetector pauses,
             Function<String, Counter> discarded,
-            boolean hasStatistics) {
+            boolean hasStatistics,
+            Host host) {
+        this.host = host;
         this.store = store;
         this.retained = retained;
         this.pauses = pauses;
@@ -128,8 +141,9 @@ public final class PublishStore {
      * For messages of {@link Origin.Backend}. Their callers learn of each failure, so nothing is dropped, and no other
      * gateway stores them while this process is paused.
      */
-    public static PublishStore forBackends(MessageStore store, RetainedStore retained, DevicePorts devices) {
-        return new PublishStore(store, retained, devices, new PauseDetector(), reason -> amount -> {}, false);
+    public static PublishStore forBackends(MessageStore store, RetainedStore retained, DevicePorts devices, Host host) {
+        return new PublishStore(
+                store, retained, devices, new PauseDetector(host::nanos), reason -> amount -> {}, false, host);
     }
 
     /** The number of publishers with messages that wait for a retained message. */
@@ -231,8 +245,8 @@ public final class PublishStore {
         return message.topic().isReply() ? null : ReceiptRequest.referenceIn(message.properties());
     }
 
-    private static String keyOf(@Nullable Attempt once) {
-        return once == null ? UUID.randomUUID().toString() : once.key();
+    private String keyOf(@Nullable Attempt once) {
+        return once == null ? host.newUuid().toString() : once.key();
     }
 
     /**
@@ -279,7 +293,7 @@ public final class PublishStore {
 
     /** Returns the message to store, with its revision. */
     private CompletionStage<Message> retain(Message message, Origin origin, BooleanSupplier hasJustLeft) {
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = host.millis();
         CompletionStage<Void> admission = topics.admit(message);
         return admission == null && !retaining.isWaiting(message)
                 ? putRetained(message, origin, hasJustLeft, nowMillis)

@@ -37,20 +37,22 @@ public final class ReplyProofs {
     private final LongSupplier clock;
 
     /** The first one signs. The last is this process's own, which serves until the shared one is known. */
-    private volatile List<SecretKeySpec> keys = List.of(keyOf(UUID.randomUUID().toString()));
+    private volatile List<SecretKeySpec> keys;
 
-    /**
-     * @param areRequired false while gateways of earlier releases deliver requests without a proof
-     * @param clock milliseconds since 1970
-     */
-    public ReplyProofs(BooleanSupplier areRequired, LongSupplier clock) {
+    /** @param areRequired false while gateways of earlier releases deliver requests without a proof */
+    public ReplyProofs(BooleanSupplier areRequired, Host host) {
+        this(areRequired, host::millis, host.newUuid());
+    }
+
+    ReplyProofs(BooleanSupplier areRequired, LongSupplier clock, UUID ownSecret) {
         this.areRequired = areRequired;
         this.clock = clock;
+        this.keys = List.of(keyOf(ownSecret.toString()));
     }
 
     /** For a gateway that shares no secret. */
     public static ReplyProofs local() {
-        return new ReplyProofs(() -> true, System::currentTimeMillis);
+        return new ReplyProofs(() -> true, Host.system());
     }
 
     /** To be called once. */

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.common.internal;
 
 import java.util.HexFormat;
-import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +12,12 @@ public final class ServiceIds {
     private ServiceIds() {}
 
     public static ClientId newConnectionOf(ClientId service) {
+        return newConnectionOf(service, Host.system());
+    }
+
+    public static ClientId newConnectionOf(ClientId service, Host host) {
         return new ClientId(
-                prefixOf(service) + HexFormat.of().toHexDigits(UUID.randomUUID().getLeastSignificantBits()));
+                prefixOf(service) + HexFormat.of().toHexDigits(host.newUuid().getLeastSignificantBits()));
     }
 
     public static String prefixOf(ClientId service) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.model.SystemTopics;
@@ -40,14 +41,18 @@ public final class SpecialTopics {
 
     private SpecialTopics() {}
 
-    /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
     public static @Nullable String faultOf(TopicName topic) {
+        return faultOf(topic, Host.system());
+    }
+
+    /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
+    public static @Nullable String faultOf(TopicName topic, InstantSource clock) {
         if (!topic.isReserved()) {
             return null;
         }
         if (DelayedTopic.isOne(topic)) {
-            String fault = DelayedTopic.fault(topic, System.currentTimeMillis());
-            return fault != null ? fault : faultOf(DelayedTopic.targetOf(topic));
+            String fault = DelayedTopic.fault(topic, clock.millis());
+            return fault != null ? fault : faultOf(DelayedTopic.targetOf(topic), clock);
         }
         return ReplayFilter.isOne(topic.value())
                 ? topic.firstLevel() + "/ is for subscriptions (expected: the topic without it)"

@@ -4,7 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -24,9 +24,9 @@ public record StoreArchive(Store store) implements MessageArchive, MessageSearch
         return ID_PREFIX + HexFormat.of().formatHex(Sha256.of(key), 0, ID_BYTES);
     }
 
-    static String newId() {
+    static String newId(RandomGenerator source) {
         byte[] random = new byte[ID_BYTES];
-        ThreadLocalRandom.current().nextBytes(random);
+        source.nextBytes(random);
         return ID_PREFIX + HexFormat.of().formatHex(random);
     }
 

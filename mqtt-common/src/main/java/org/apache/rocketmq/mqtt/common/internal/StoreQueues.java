@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -18,10 +18,10 @@ import org.apache.rocketmq.mqtt.common.port.Store;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues;
 
 /** Reads the queues of a {@link Store}. They have the same names as in RocketMQ, so stored sessions outlive a change of the store. */
-public record StoreQueues(Store store) implements LightQueues, StoredQueues {
+public record StoreQueues(Store store, Host host) implements LightQueues, StoredQueues {
 
     /** A connection waits no longer for the ends of the logs. */
-    private static final long END_MILLIS = 500;
+    private static final Duration END_LIMIT = Duration.ofMillis(500);
 
     @Override
     public QueueName queueOf(TopicFilter filter) {
@@ -76,11 +76,7 @@ public record StoreQueues(Store store) implements LightQueues, StoredQueues {
 
     @Override
     public CompletionStage<StartPoint> currentPoint(long sinceNanos) {
-        return store.end()
-                .toCompletableFuture()
-                .copy()
-                .orTimeout(END_MILLIS, TimeUnit.MILLISECONDS)
-                .exceptionally(fault -> store.knownEnd());
+        return host.within(END_LIMIT, store.end()).exceptionally(fault -> store.knownEnd());
     }
 
     @Override

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Chooses the queues and the id of each message for a {@link Store}, which so cannot show it to the wrong client. Any thread. */
 public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
 
+    private final Host host;
     private final Store store;
     private final StoreQueues queues;
     private final RouteTable routes;
@@ -39,9 +40,10 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     private final Tracer tracer;
 
     /** @param hasPrivateP2p whether a message that addresses one client is kept from subscribers */
-    public StoreWriter(Store store, RouteTable routes, boolean hasPrivateP2p, Tracer tracer, Meters meters) {
+    public StoreWriter(Store store, RouteTable routes, boolean hasPrivateP2p, Tracer tracer, Meters meters, Host host) {
+        this.host = host;
         this.store = store;
-        this.queues = new StoreQueues(store);
+        this.queues = new StoreQueues(store, host);
         this.routes = routes;
         this.routeCheck = new RouteCheck(routes);
         this.hasPrivateP2p = hasPrivateP2p;
@@ -55,7 +57,8 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     @Override
     public CompletionStage<Void> append(Message message) {
         ReceiptRequest receipt = message.properties().receipt();
-        return publish(message, receipt == null ? StoreArchive.newId() : receipt.messageId(), false, () -> true);
+        return publish(
+                message, receipt == null ? StoreArchive.newId(host.random()) : receipt.messageId(), false, () -> true);
     }
 
     /** The store itself decides what subscribers get from memory. */
@@ -92,10 +95,10 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
             lateAnswers.increment();
             return CompletableFuture.completedStage(null);
         }
-        long start = System.nanoTime();
+        long start = host.nanos();
         return write(new Store.Write(id, message, targets, 0, null, mayBeStored, permit))
                 .thenRun(() -> {
-                    latency.recordNanos(System.nanoTime() - start);
+                    latency.recordNanos(host.nanos() - start);
                     if (tracer.isActive()) {
                         tracer.add(TraceStep.ofStored(message, id));
                     }
@@ -144,8 +147,8 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     }
 
     private CompletionStage<Void> copy(Message message, QueueName target, int attempts, @Nullable String reason) {
-        return write(
-                new Store.Write(StoreArchive.newId(), message, Set.of(target), attempts, reason, false, () -> true));
+        return write(new Store.Write(
+                StoreArchive.newId(host.random()), message, Set.of(target), attempts, reason, false, () -> true));
     }
 
     private CompletionStage<Void> write(Store.Write write) {

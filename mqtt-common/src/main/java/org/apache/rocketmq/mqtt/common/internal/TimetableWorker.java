@@ -45,13 +45,14 @@ public final class TimetableWorker implements Duty {
 
     private static final Backoff RETRIES = new Backoff(100, 2_000);
 
+    private final Host host;
     private final Timetable timetable;
     private final Work work;
     private final Scheduler scheduler;
     private final Executor owner;
     private final Meters.Counter refused;
     private final Meters.Timer lateness;
-    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle log;
     private volatile long total;
     private volatile @Nullable Run run; // null unless this node holds the duty
 
@@ -66,9 +67,11 @@ public final class TimetableWorker implements Duty {
         List<CompletionStage<Void>> start(List<Entry> entries, BooleanSupplier sure);
     }
 
-    public TimetableWorker(Timetable timetable, Work work, Scheduler scheduler, Meters meters) {
+    public TimetableWorker(Timetable timetable, Work work, Scheduler scheduler, Meters meters, Host host) {
+        this.host = host;
         this.timetable = timetable;
         this.work = work;
+        this.log = LogThrottle.everyTenSeconds(host::nanos);
         this.scheduler = scheduler;
         this.owner = task -> scheduler.after(0, task);
         this.refused = meters.discard("timetable_refused");
@@ -141,7 +144,7 @@ public final class TimetableWorker implements Duty {
             CompletionStage<Long> next = isRecovering
                     ? timetable.list(Selection.BEGUN, recoveredTo, PAGE).thenApplyAsync(this::recover, owner)
                     : timetable
-                            .list(Selection.dueUntil(System.currentTimeMillis() + 2 * LOOK_MILLIS), null, PAGE)
+                            .list(Selection.dueUntil(host.millis() + 2 * LOOK_MILLIS), null, PAGE)
                             .thenComposeAsync(this::take, owner);
             CompletionStage<Long> unused = next.whenCompleteAsync(this::looked, owner);
         }
@@ -156,7 +159,7 @@ public final class TimetableWorker implements Duty {
 
         private CompletionStage<Long> take(Page page) {
             total = page.total();
-            long now = System.currentTimeMillis();
+            long now = host.millis();
             List<Entry> due = page.entries().stream()
                     .takeWhile(entry -> entry.dueAtMillis() <= now)
                     .toList();
@@ -188,7 +191,7 @@ public final class TimetableWorker implements Duty {
             } else if (mustLookAgain) {
                 look();
             } else if (nextMillis != null && nextMillis != Long.MAX_VALUE) {
-                lookAfter(Math.max(0, nextMillis - System.currentTimeMillis()));
+                lookAfter(Math.max(0, nextMillis - host.millis()));
             }
             endIfIdle();
         }
@@ -283,7 +286,7 @@ public final class TimetableWorker implements Duty {
         /** Any thread. */
         private boolean isDone(Entry entry, @Nullable Throwable fault) {
             if (fault == null) {
-                lateness.recordNanos(Math.max(0, System.currentTimeMillis() - entry.dueAtMillis()) * 1_000_000);
+                lateness.recordNanos(Math.max(0, host.millis() - entry.dueAtMillis()) * 1_000_000);
             } else if (GatewayException.of(fault).category() == Category.REFUSED) {
                 refused.increment();
                 warn("drops " + entry.id(), fault);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,8 +33,18 @@ public final class UnreadMessages {
     /** Most queues of a fleet have one, for which a set would be six times as large. */
     private long[] streams = {};
 
+    private final InstantSource clock;
     private long heldWeight;
     private long readTo = -1;
+
+    public UnreadMessages() {
+        this(InstantSource.system());
+    }
+
+    /** @param clock gives announced messages their time */
+    public UnreadMessages(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /** @param content null if the message must be read */
     private record Announced(long position, @Nullable Content content) {
@@ -120,7 +131,7 @@ public final class UnreadMessages {
     }
 
     private void show(long position, Content content) {
-        long now = System.currentTimeMillis();
+        long now = clock.millis();
         StoredMessage next = content.part().isWhole()
                 ? new StoredMessage(content.message(), early.end(), position, now)
                 : StoredMessage.ofParts(

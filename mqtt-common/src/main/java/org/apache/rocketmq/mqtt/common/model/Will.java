@@ -25,9 +25,13 @@ public record Will(
 
     /** The message that is published now. */
     public Message message(ClientId client) {
-        PublishProperties now = expirySeconds == NEVER
-                ? properties
-                : properties.expiringAt(System.currentTimeMillis() + expirySeconds * 1_000);
+        return message(client, System.currentTimeMillis());
+    }
+
+    /** The message that is published at a time, in milliseconds since 1970. */
+    public Message message(ClientId client, long atMillis) {
+        PublishProperties now =
+                expirySeconds == NEVER ? properties : properties.expiringAt(atMillis + expirySeconds * 1_000);
         return new Message(topic, payload, qos, retain, client).with(now);
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.topic;
 
 import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * SipHash-1-3 (Aumasson and Bernstein, 2012) of the UTF-16LE bytes of a text. The secret 128-bit key prevents clients
@@ -18,7 +19,10 @@ public final class SipHash implements TextHash {
     }
 
     public static SipHash withRandomKey() {
-        SecureRandom random = new SecureRandom();
+        return withKeyFrom(new SecureRandom());
+    }
+
+    public static SipHash withKeyFrom(RandomGenerator random) {
         return new SipHash(random.nextLong(), random.nextLong());
     }
 

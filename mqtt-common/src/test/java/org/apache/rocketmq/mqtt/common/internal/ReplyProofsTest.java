@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Objects;
+import java.util.UUID;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -22,7 +23,7 @@ final class ReplyProofsTest {
     private final ReplyProofs proofs = gateway("secret");
 
     private ReplyProofs gateway(String secret) {
-        ReplyProofs created = new ReplyProofs(() -> areRequired, () -> nowMillis);
+        ReplyProofs created = new ReplyProofs(() -> areRequired, () -> nowMillis, UUID.randomUUID());
         created.share(secret);
         return created;
     }

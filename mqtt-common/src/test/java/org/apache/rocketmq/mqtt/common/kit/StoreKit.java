@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.kit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.StoreArchive;
 import org.apache.rocketmq.mqtt.common.internal.StoreQueues;
 import org.apache.rocketmq.mqtt.common.internal.StoreWriter;
@@ -49,8 +50,8 @@ public abstract class StoreKit {
     }
 
     private StoreContract.Subject asInAGateway() {
-        StoreWriter writer = new StoreWriter(store, routes, false, Tracer.NONE, new CountingMeters());
-        return new StoreContract.Subject(writer, new StoreQueues(store), writer, routes);
+        StoreWriter writer = new StoreWriter(store, routes, false, Tracer.NONE, new CountingMeters(), Host.system());
+        return new StoreContract.Subject(writer, new StoreQueues(store, Host.system()), writer, routes);
     }
 
     @Nested
@@ -78,7 +79,7 @@ public abstract class StoreKit {
 
         @Override
         protected StoredQueues inspector() {
-            return new StoreQueues(store);
+            return new StoreQueues(store, Host.system());
         }
 
         @Override

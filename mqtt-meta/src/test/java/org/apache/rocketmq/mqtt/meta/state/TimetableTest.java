@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.internal.TimetableWorker;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -269,7 +270,8 @@ final class TimetableTest extends StateTestBase {
                         new Direct(),
                         (entries, sure) -> entries.stream().map(this::start).toList(),
                         scheduler,
-                        meters)
+                        meters,
+                        Host.system())
                 .begin(() -> true);
         runTasks();
     }
