@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.launcher.config.GroupSettings;
 import org.apache.rocketmq.mqtt.launcher.config.MemberSettings;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -46,8 +47,9 @@ final class MembersMain implements Callable<Integer> {
     @Command(name = "add")
     void add(@Parameters(paramLabel = "ADDRESS", converter = Address.class) String address)
             throws InterruptedException {
-        MembershipAdmin.View view = admin().add(address);
-        MembershipAdmin.awaitGateways();
+        MembershipAdmin admin = admin();
+        MembershipAdmin.View view = admin.add(address);
+        admin.awaitGateways();
         System.out.print(changed(view));
     }
 
@@ -102,7 +104,7 @@ final class MembersMain implements Callable<Integer> {
 
     private MembershipAdmin admin() {
         GroupSettings group = GroupSettings.load(folders.configuration, folders.home, System.getenv());
-        return new MembershipAdmin(group.members(), group.tls().orElse(null), PATIENCE, CATCH_UP);
+        return new MembershipAdmin(group.members(), group.tls().orElse(null), PATIENCE, CATCH_UP, Host.system());
     }
 
     private static String startAlone(MetaSettings member) throws IOException {

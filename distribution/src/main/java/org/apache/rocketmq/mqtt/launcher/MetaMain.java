@@ -9,6 +9,7 @@ import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
@@ -78,7 +79,7 @@ public final class MetaMain implements Launch.Part {
 
     private static MetaMember member(MemberSettings settings) throws IOException {
         checkPort(settings);
-        MetaMember member = new MetaMember(settings.member());
+        MetaMember member = new MetaMember(settings.member(), Host.system());
         member.onFailure(Launch::broken);
         try {
             member.begin();

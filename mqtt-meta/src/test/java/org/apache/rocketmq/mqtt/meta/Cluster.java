@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -74,7 +75,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     MembershipAdmin admin() {
-        return new MembershipAdmin(addresses, tls, Duration.ofSeconds(30), Duration.ofSeconds(60));
+        return new MembershipAdmin(addresses, tls, Duration.ofSeconds(30), Duration.ofSeconds(60), Host.system());
     }
 
     /** The system never chooses these ports itself, so that no other test gets one while its member is down. */
@@ -118,7 +119,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     void start(String address, @Nullable TlsFiles files) throws IOException {
-        MetaMember member = new MetaMember(new MetaSettings(address, addresses, directoryOf(address), timing, files));
+        MetaMember member = new MetaMember(
+                new MetaSettings(address, addresses, directoryOf(address), timing, files), Host.system());
         member.begin();
         members.put(address, member);
     }

@@ -16,6 +16,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -95,7 +96,7 @@ final class DataFormatTest {
         Files.writeString(file, Files.readString(file).replace("format=4", "format=5"));
         Map<Path, Integer> before = contents();
 
-        assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory)))
+        assertThatThrownBy(() -> new MetaMember(MetaSettings.alone(directory), Host.system()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("format 5 of a later release (expected: at most 4)");
         assertThatThrownBy(() -> MembershipAdmin.reset(separateMember())).hasMessageContaining("format 5");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.file.FormerFolder;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -57,7 +58,8 @@ final class FormerFolderTest {
     void metadataOfAGatewayBecomesAGroup() throws Exception {
         FormerFolder.unpack("/alone-of-format-1.zip", directory);
         String address = Cluster.freeAddresses(1).get(0);
-        try (MetaMember member = new MetaMember(new MetaSettings(address, List.of(address), directory, TIMING, null))) {
+        try (MetaMember member =
+                new MetaMember(new MetaSettings(address, List.of(address), directory, TIMING, null), Host.system())) {
             member.begin();
             try (Metadata node =
                     Metadata.remote(List.of(address), null, "node-1", "", TIMING, new CountingMeters(), scheduler)) {
@@ -73,7 +75,8 @@ final class FormerFolderTest {
         try (Metadata node = Metadata.remote(MEMBERS, null, "node-1", "", TIMING, new CountingMeters(), scheduler)) {
             for (String address : MEMBERS) {
                 MetaMember member = new MetaMember(
-                        new MetaSettings(address, MEMBERS, directory.resolve(address.replace(':', '_')), TIMING, null));
+                        new MetaSettings(address, MEMBERS, directory.resolve(address.replace(':', '_')), TIMING, null),
+                        Host.system());
                 members.add(member);
                 member.begin();
             }

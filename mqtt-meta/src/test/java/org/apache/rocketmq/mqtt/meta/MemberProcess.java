@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.member.MetaMember;
 
 /** A member in its own process, which can be killed and suspended. */
@@ -70,7 +71,8 @@ final class MemberProcess implements AutoCloseable {
 
     public static void main(String[] args) throws IOException, InterruptedException {
         List<String> members = List.of(args[1].split(","));
-        MetaMember member = new MetaMember(new MetaSettings(args[0], members, Path.of(args[2]), TIMING, null));
+        MetaMember member =
+                new MetaMember(new MetaSettings(args[0], members, Path.of(args[2]), TIMING, null), Host.system());
         member.begin();
         new CountDownLatch(1).await(); // runs until the process is killed
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -220,7 +221,8 @@ final class MembershipAdminTest {
         assertThatThrownBy(() -> membership(a).remove(a)).hasMessageContaining("is the only member");
         assertThatThrownBy(() -> membership(a).remove(b)).hasMessageContaining("is no member (expected: one of " + a);
         assertThatThrownBy(() -> membership(a).add(a)).hasMessageContaining("is a member already");
-        MembershipAdmin impatient = new MembershipAdmin(List.of(a), null, Duration.ZERO, Duration.ofSeconds(5));
+        MembershipAdmin impatient =
+                new MembershipAdmin(List.of(a), null, Duration.ZERO, Duration.ofSeconds(5), Host.system());
         assertThatThrownBy(() -> impatient.add(b)).hasMessageContaining(b + ": does not answer");
         start(b, a, b);
         membership(a).add(b);
@@ -235,8 +237,8 @@ final class MembershipAdminTest {
     }
 
     private void startIn(String folder, String self, String... all) throws IOException {
-        MetaMember member =
-                new MetaMember(new MetaSettings(self, List.of(all), directory.resolve(folder), TIMING, null));
+        MetaMember member = new MetaMember(
+                new MetaSettings(self, List.of(all), directory.resolve(folder), TIMING, null), Host.system());
         members.put(self, member);
         member.begin();
     }
@@ -255,7 +257,7 @@ final class MembershipAdminTest {
     }
 
     private static MembershipAdmin membership(String... known) {
-        return new MembershipAdmin(List.of(known), null, Duration.ofSeconds(20), Duration.ofSeconds(60));
+        return new MembershipAdmin(List.of(known), null, Duration.ofSeconds(20), Duration.ofSeconds(60), Host.system());
     }
 
     private Metadata node(String... known) throws IOException, InterruptedException {

@@ -47,7 +47,7 @@ final class ClaimSender {
     }
 
     private CompletionStage<Outcome> afterMove(Command.ClaimSession command, BooleanSupplier isWanted) {
-        MoveWait wait = new MoveWait(scheduler);
+        MoveWait wait = new MoveWait(scheduler, meta.host());
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletionStage<?> before = waiting.put(command.client(), done);
         CompletionStage<?> start = before == null ? wait.pause() : before;

@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient;
@@ -32,10 +32,11 @@ final class GroupResolver implements AutoCloseable {
     private volatile @Nullable RaftGroupId id;
 
     /** @param members receives the addresses of the members, on any thread */
-    GroupResolver(GroupAdminClient groupAdmin, Consumer<List<String>> members) {
+    GroupResolver(GroupAdminClient groupAdmin, Consumer<List<String>> members, Host host) {
+
         this.groupAdmin = groupAdmin;
         this.members = members;
-        this.threads = DaemonThreads.pool("mqtt-meta-group", 3, Integer.MAX_VALUE);
+        this.threads = host.newPool("mqtt-meta-group", 3, Integer.MAX_VALUE);
     }
 
     /** Asks all members before the first write. Fails with category FATAL if they belong to different groups. */

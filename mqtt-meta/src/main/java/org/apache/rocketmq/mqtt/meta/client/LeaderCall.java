@@ -3,16 +3,15 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.meta.client.MemberConnection.Lane;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +26,7 @@ final class LeaderCall<T> {
 
     private static final long AGAIN_MILLIS = 50;
 
+    private final Host host;
     private final LeaderTracker leaderTracker;
     private final Scheduler scheduler;
     private final Request request;
@@ -35,19 +35,26 @@ final class LeaderCall<T> {
     private final CompletableFuture<T> answer = new CompletableFuture<>();
 
     // guarded by this
-    private @Nullable MemberConnection asked;
+    private @Nullable MemberLink asked;
     private long askedAt;
     private @Nullable Object fault;
 
     /** A request, the time after which another leader is searched for, and the time after which the call fails. */
-    record Request(Lane lane, RaftClientRequest.Type type, Message message, long slowMillis, long patienceMillis) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Request(Kind kind, byte[] message, long slowMillis, long patienceMillis) {}
 
-    LeaderCall(LeaderTracker leaderTracker, Scheduler scheduler, Request request, Function<ByteBuffer, T> decoder) {
+    LeaderCall(
+            LeaderTracker leaderTracker,
+            Scheduler scheduler,
+            Request request,
+            Function<ByteBuffer, T> decoder,
+            Host host) {
+        this.host = host;
         this.leaderTracker = leaderTracker;
         this.scheduler = scheduler;
         this.request = request;
         this.decoder = decoder;
-        this.untilNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.patienceMillis());
+        this.untilNanos = host.nanos() + TimeUnit.MILLISECONDS.toNanos(request.patienceMillis());
     }
 
     /** @return the answer; fails with category RETRY */
@@ -57,8 +64,8 @@ final class LeaderCall<T> {
         return answer;
     }
 
-    private void ask(CompletionStage<MemberConnection> leader) {
-        CompletionStage<MemberConnection> unused = leader.whenComplete((member, closed) -> {
+    private void ask(CompletionStage<MemberLink> leader) {
+        CompletionStage<MemberLink> unused = leader.whenComplete((member, closed) -> {
             if (member == null) {
                 answer.completeExceptionally(GatewayException.of(closed));
             } else {
@@ -67,25 +74,25 @@ final class LeaderCall<T> {
         });
     }
 
-    private void ask(MemberConnection member) {
+    private void ask(MemberLink member) {
         synchronized (this) {
-            if (answer.isDone() || asked == member) {
+            if (answer.isDone() || member.equals(asked)) {
                 return; // this member has not answered yet
             }
             asked = member;
-            askedAt = System.nanoTime();
+            askedAt = host.nanos();
         }
-        CompletionStage<RaftClientReply> unused = member.send(request.lane(), request.type(), request.message())
+        CompletionStage<ByteBuffer> unused = member.send(request.kind(), request.message())
                 .whenComplete((reply, thrown) -> answered(member, reply, thrown));
     }
 
-    private void answered(MemberConnection member, @Nullable RaftClientReply reply, @Nullable Throwable thrown) {
-        if (reply != null && reply.isSuccess()) {
+    private void answered(MemberLink member, @Nullable ByteBuffer reply, @Nullable Throwable thrown) {
+        if (reply != null) {
             try {
-                if (reply.getMessage().getContent().isEmpty()) { // the answer to a repeated entry is empty
+                if (!reply.hasRemaining()) { // the answer to a repeated entry is empty
                     throw new IllegalStateException("the answer is empty");
                 }
-                answer.complete(decoder.apply(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+                answer.complete(decoder.apply(reply));
             } catch (IllegalArgumentException e) { // the caller decides whether it can continue
                 String why = "answer of " + member + " is of a newer version than this gateway: " + e.getMessage();
                 LOG.error("{}; members and gateways are not compatible: upgrade this gateway", why);
@@ -97,8 +104,8 @@ final class LeaderCall<T> {
             return;
         }
         synchronized (this) {
-            fault = member + ": " + (reply == null ? thrown : reply.getException());
-            if (asked == member) {
+            fault = member + ": " + (thrown instanceof CompletionException ? thrown.getCause() : thrown);
+            if (member.equals(asked)) {
                 asked = null;
             }
         }
@@ -112,9 +119,9 @@ final class LeaderCall<T> {
         if (answer.isDone()) {
             return;
         }
-        MemberConnection slow;
+        MemberLink slow;
         Object lastFault;
-        long now = System.nanoTime();
+        long now = host.nanos();
         synchronized (this) {
             boolean isSlow = asked != null && now - askedAt >= TimeUnit.MILLISECONDS.toNanos(request.slowMillis());
             slow = isSlow ? asked : null;

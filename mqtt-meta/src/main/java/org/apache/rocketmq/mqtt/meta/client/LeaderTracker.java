@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.meta.client.MemberConnection.Lane;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
 import org.apache.rocketmq.mqtt.meta.member.MemberRequest;
-import org.apache.rocketmq.mqtt.meta.member.RaftMembers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,41 +30,40 @@ final class LeaderTracker implements AutoCloseable {
     /** The time for other answers after a first yes, which may be of a suspended member with an old term. */
     private static final long OTHER_ANSWERS_MILLIS = 200;
 
-    private static final Message LEADS =
-            RaftMembers.message(MemberRequest.CODEC.encode(new MemberRequest.ConfirmLeader()));
+    private static final byte[] LEADS = MemberRequest.CODEC.encode(new MemberRequest.ConfirmLeader());
 
-    private final Supplier<List<MemberConnection>> members;
+    private final Supplier<List<MemberLink>> members;
     private final Scheduler scheduler;
 
     // guarded by this
-    private @Nullable MemberConnection leader;
+    private @Nullable MemberLink leader;
     private @Nullable Search current;
     private boolean closed;
 
     /** A search for the leader. Guarded by the LeaderTracker. */
     private static final class Search {
-        final CompletableFuture<MemberConnection> found = new CompletableFuture<>();
+        final CompletableFuture<MemberLink> found = new CompletableFuture<>();
         int unanswered;
         long term;
 
         @Nullable
-        MemberConnection leader;
+        MemberLink leader;
     }
 
     /** @param members returns the connections to all current members */
-    LeaderTracker(Supplier<List<MemberConnection>> members, Scheduler scheduler) {
+    LeaderTracker(Supplier<List<MemberLink>> members, Scheduler scheduler) {
         this.members = members;
         this.scheduler = scheduler;
     }
 
     /** Returns the known leader, or searches for one if it is unknown or doubted. Fails after {@link #close}. */
-    CompletionStage<MemberConnection> leaderExcept(@Nullable MemberConnection doubted) {
+    CompletionStage<MemberLink> leaderExcept(@Nullable MemberLink doubted) {
         Search search;
         synchronized (this) {
             if (closed) {
                 return CompletableFuture.failedStage(new GatewayException(Category.RETRY, "closed"));
             }
-            if (leader != null && leader != doubted) {
+            if (leader != null && !leader.equals(doubted)) {
                 return CompletableFuture.completedStage(leader);
             }
             leader = null;
@@ -82,7 +78,7 @@ final class LeaderTracker implements AutoCloseable {
     }
 
     /** Includes a new member in the current search. */
-    void added(MemberConnection member) {
+    void added(MemberLink member) {
         Search search;
         synchronized (this) {
             search = current;
@@ -92,30 +88,26 @@ final class LeaderTracker implements AutoCloseable {
         }
     }
 
-    private void probe(Search search, MemberConnection member) {
+    private void probe(Search search, MemberLink member) {
         synchronized (this) {
             if (current != search) {
                 return;
             }
             search.unanswered++;
         }
-        CompletionStage<RaftClientReply> unused = member.send(
-                        Lane.STATE, RaftClientRequest.readRequestType(true), LEADS)
+        CompletionStage<ByteBuffer> unused = member.send(Kind.LEADER_CHECK, LEADS)
                 .whenComplete((reply, fault) -> {
-                    if (reply != null && reply.isSuccess()) {
-                        answered(
-                                search,
-                                member,
-                                Codec.I64.decode(reply.getMessage().getContent().asReadOnlyByteBuffer()));
+                    if (reply != null) {
+                        answered(search, member, Codec.I64.decode(reply));
                     } else {
-                        LOG.trace("does not lead member={} reply={}", member, reply, fault);
+                        LOG.trace("does not lead member={}", member, fault);
                         answered(search, member, null);
                     }
                 });
     }
 
     /** @param term term in which the member leads; null if it does not lead */
-    private void answered(Search search, MemberConnection member, @Nullable Long term) {
+    private void answered(Search search, MemberLink member, @Nullable Long term) {
         boolean isFirst;
         boolean isOver;
         synchronized (this) {
@@ -136,7 +128,7 @@ final class LeaderTracker implements AutoCloseable {
     }
 
     private void finish(Search search) {
-        MemberConnection found;
+        MemberLink found;
         synchronized (this) {
             found = search.leader;
             if (current != search || found == null) {

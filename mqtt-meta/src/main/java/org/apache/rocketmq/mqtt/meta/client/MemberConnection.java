@@ -2,10 +2,12 @@
 package org.apache.rocketmq.mqtt.meta.client;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * before it reconnects. Safe for any thread. Closing takes some seconds if the member does not respond, so another
  * thread does it.
  */
-final class MemberConnection implements AutoCloseable {
+final class MemberConnection implements MemberLink {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemberConnection.class);
 
@@ -53,7 +55,7 @@ final class MemberConnection implements AutoCloseable {
     private boolean closed;
 
     /** Each has its own socket, because the library handles the requests and answers of one in turn. */
-    enum Lane {
+    private enum Lane {
         /** Entries and routes, with one request of each kind at a time. The lease and each CONNECT wait for them. */
         STATE,
         /** Thousands at once when a fleet subscribes, and some answers are large. */
@@ -68,9 +70,22 @@ final class MemberConnection implements AutoCloseable {
         this.closer = closer;
     }
 
-    /** Sends a request. Fails with any exception of the library. A refusal of the member is a reply without success. */
-    CompletionStage<RaftClientReply> send(Lane lane, RaftClientRequest.Type type, Message message) {
-        return group.idFrom(peer.getAddress()).thenCompose(id -> send(id, lane, type, message));
+    @Override
+    public CompletionStage<ByteBuffer> send(Kind kind, byte[] request) {
+        Lane lane = kind == Kind.QUERY ? Lane.QUERIES : Lane.STATE;
+        RaftClientRequest.Type type = kind == Kind.ENTRY
+                ? RaftClientRequest.writeRequestType()
+                : RaftClientRequest.readRequestType(kind == Kind.LEADER_CHECK);
+        return group.idFrom(peer.getAddress())
+                .thenCompose(id -> send(id, lane, type, RaftMembers.message(request)))
+                .thenApply(MemberConnection::content);
+    }
+
+    private static ByteBuffer content(RaftClientReply reply) {
+        if (!reply.isSuccess()) {
+            throw new CompletionException(reply.getException());
+        }
+        return reply.getMessage().getContent().asReadOnlyByteBuffer();
     }
 
     private CompletionStage<RaftClientReply> send(

@@ -12,14 +12,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -71,13 +70,14 @@ final class MetaClient implements AutoCloseable {
     private static final long RETRY_MILLIS = 100;
     private static final long WARN_MILLIS = 10_000;
 
+    private final Host host;
     private final Transport transport;
     private final String sender;
     private final Duration patience;
     private final Consumer<Throwable> failure;
     private final Scheduler scheduler;
     private final Scheduler.RepeatingTask expiryCheck;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-meta-client"));
+    private final ExecutorService thread;
     private final Counter entries;
     private final Counter refused;
     private final Counter retries;
@@ -94,7 +94,7 @@ final class MetaClient implements AutoCloseable {
     // used by the thread mqtt-meta-client only
     private List<PendingCommand> batch = List.of();
     private long sequence;
-    private long warnedAt = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(WARN_MILLIS);
+    private long warnedAt;
 
     /**
      * @param sender unique name of this client, never used before
@@ -106,7 +106,11 @@ final class MetaClient implements AutoCloseable {
             Duration patience,
             Consumer<Throwable> failure,
             Meters meters,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            Host host) {
+        this.host = host;
+        this.thread = host.newPool("mqtt-meta-client", 1, Integer.MAX_VALUE);
+        this.warnedAt = host.nanos() - TimeUnit.MILLISECONDS.toNanos(WARN_MILLIS);
         this.transport = transport;
         this.sender = sender;
         this.patience = patience;
@@ -161,8 +165,7 @@ final class MetaClient implements AutoCloseable {
      * @param command returns the encoded command, of at most {@value #COMMAND_BYTES} bytes
      */
     CompletionStage<Outcome> send(Class<? extends Command> kind, Supplier<byte[]> command, int weight) {
-        PendingCommand pending =
-                new PendingCommand(kind, command, weight, System.nanoTime(), new CompletableFuture<>());
+        PendingCommand pending = new PendingCommand(kind, command, weight, host.nanos(), new CompletableFuture<>());
         count(kind);
         boolean begins;
         synchronized (queue) {
@@ -284,7 +287,7 @@ final class MetaClient implements AutoCloseable {
             fail(answered, "the metadata did not answer every command");
             return;
         }
-        long now = System.nanoTime();
+        long now = host.nanos();
         for (int i = 0; i < answered.size(); i++) {
             PendingCommand pending = answered.get(i);
             latency.recordNanos(now - pending.atNanos());
@@ -294,7 +297,7 @@ final class MetaClient implements AutoCloseable {
 
     /** Logs a warning at intervals, because the metadata can be unreachable for a long time. */
     private void logUnanswered(@Nullable Throwable fault) {
-        long now = System.nanoTime();
+        long now = host.nanos();
         if (now - warnedAt >= TimeUnit.MILLISECONDS.toNanos(WARN_MILLIS)) {
             warnedAt = now;
             LOG.warn(
@@ -308,7 +311,7 @@ final class MetaClient implements AutoCloseable {
 
     /** Fails commands that waited too long. An entry in transit continues, because later ones build on its number. */
     private void expire() {
-        long before = System.nanoTime() - patience.toNanos();
+        long before = host.nanos() - patience.toNanos();
         List<PendingCommand> late = new ArrayList<>();
         synchronized (queue) {
             queue.removeIf(pending -> pending.isLate(before) && late.add(pending));

@@ -22,7 +22,7 @@ record MetaClientDirectory(MetaOperations meta, long longestMillis, Scheduler sc
 
     @Override
     public CompletionStage<Optional<Found>> find(ClientId client) {
-        return afterMove(client, new MoveWait(scheduler), false)
+        return afterMove(client, new MoveWait(scheduler, meta.host()), false)
                 .thenCompose(found -> new PartReader(meta)
                         .complete(found.state(), found.parts())
                         .thenApply(state ->

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -17,17 +18,19 @@ import org.apache.rocketmq.mqtt.meta.command.Result;
 /** What the stores of this package share: commands, queries, and waiting for nodes to know a route change. */
 final class MetaOperations {
 
+    private final Host host;
     private final MetaClient client;
     private final RoutePoller routePoller;
     private final RouteBarrier barrier;
     private final QuotaLog quotaLog;
     private volatile boolean closed;
 
-    MetaOperations(MetaClient client, RoutePoller routePoller, RouteBarrier barrier, Meters meters) {
+    MetaOperations(MetaClient client, RoutePoller routePoller, RouteBarrier barrier, Meters meters, Host host) {
+        this.host = host;
         this.client = client;
         this.routePoller = routePoller;
         this.barrier = barrier;
-        this.quotaLog = new QuotaLog(meters);
+        this.quotaLog = new QuotaLog(meters, host);
     }
 
     CompletionStage<Outcome> send(Command command) {
@@ -90,6 +93,10 @@ final class MetaOperations {
     /** Completes when the replicas of all live nodes contain the changes of a command. */
     CompletionStage<Void> knownToAll(CompletionStage<Outcome> done) {
         return done.thenCompose(outcome -> known(outcome).thenCompose(here -> barrier.passed(outcome.revision())));
+    }
+
+    Host host() {
+        return host;
     }
 
     boolean isClosed() {

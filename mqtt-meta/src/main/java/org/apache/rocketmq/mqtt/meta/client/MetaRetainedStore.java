@@ -27,7 +27,7 @@ record MetaRetainedStore(MetaOperations meta, Nodes nodes, NodeLease lease, Reta
             return meta.done(new Command.Retain(nodes.self(), message, backend.storedAtMillis(), origin, false))
                     .thenApply(outcome -> 0L);
         }
-        return meta.done(new Command.Retain(nodes.self(), message, System.currentTimeMillis(), origin, true))
+        return meta.done(new Command.Retain(nodes.self(), message, meta.host().millis(), origin, true))
                 .thenApply(outcome -> ((Result.Retained) outcome.result()).revision());
     }
 

@@ -78,7 +78,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
         this.catchUp = new RouteCatchUp(() -> meta.knownUpToNow(node), meta::isClosed, scheduler);
         this.sender = new RouteSender(meta, node);
         this.graceMillis = graceMillis;
-        this.grace = new GraceTimer(graceMillis, scheduler, System::nanoTime);
+        this.grace = new GraceTimer(graceMillis, scheduler, meta.host()::nanos);
         this.scheduler = scheduler;
     }
 

@@ -85,7 +85,7 @@ final class MetaWillStore implements WillStore, UntriedWills {
     public void listen(Consumer<DueWill> listener) {
         listeners.add(listener);
         synchronized (this) {
-            long longAgo = System.nanoTime() - REPEAT_NANOS;
+            long longAgo = meta.host().nanos() - REPEAT_NANOS;
             reportedAt.replaceAll((claim, at) -> longAgo);
         }
         query();
@@ -99,7 +99,7 @@ final class MetaWillStore implements WillStore, UntriedWills {
             if (querying || listeners.isEmpty()) {
                 return;
             }
-            long now = System.nanoTime();
+            long now = meta.host().nanos();
             publishing.values().removeIf(at -> now - at > SLOW_NANOS);
             if (publishing.size() >= window.wills()) {
                 return;
@@ -156,7 +156,7 @@ final class MetaWillStore implements WillStore, UntriedWills {
 
     /** @return false if the will was reported recently */
     private boolean report(DueWill will, boolean isUntried) {
-        long now = System.nanoTime();
+        long now = meta.host().nanos();
         synchronized (this) {
             found.add(will.claim());
             Long last = reportedAt.get(will.claim());

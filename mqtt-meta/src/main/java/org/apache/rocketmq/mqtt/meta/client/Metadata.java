@@ -4,10 +4,10 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -62,25 +62,27 @@ public final class Metadata implements AutoCloseable {
             String peerAddress,
             MetaSettings.Timing timing,
             Meters meters,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            Host host) {
+
         if (node.isBlank()) {
             throw new IllegalArgumentException("node: \"" + node + "\" (expected: a name)");
         }
         this.member = member;
         this.transport = transport;
         Consumer<Throwable> report = fault -> failure.accept(fault);
-        String sender = node + "-" + UUID.randomUUID();
-        this.client = new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler);
+        String sender = node + "-" + host.newUuid();
+        this.client = new MetaClient(transport, sender, MetaClient.PATIENCE, report, meters, scheduler, host);
         long leaseMillis = timing.nodeLease().toMillis();
-        this.lease =
-                new NodeLease(client, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain);
-        this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis);
+        this.lease = new NodeLease(
+                client, node, peerAddress, leaseMillis, scheduler, this::leaseLost, this::joinedAgain, host);
+        this.nodeName = new NodeNameClaim(lease, node, peerAddress, leaseMillis, host);
         this.duties = new MetaDuties(client, lease, node, scheduler);
         this.nodes = new MetaNodes(node, lease, duties);
-        RouteReplica replica = new RouteReplica(node);
-        this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler);
+        RouteReplica replica = new RouteReplica(node, host);
+        this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler, host);
         this.meta = new MetaOperations(
-                client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler), meters);
+                client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler), meters, host);
         this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
         this.routes = new MetaRouteTable(
                 meta, replica, lease, node, timing.routeGrace().toMillis(), scheduler);
@@ -96,10 +98,17 @@ public final class Metadata implements AutoCloseable {
     public static Metadata embedded(
             MetaSettings settings, String node, String peerAddress, Meters meters, Scheduler scheduler)
             throws IOException {
-        MetaMember member = new MetaMember(settings);
+        return embedded(settings, node, peerAddress, meters, scheduler, Host.system());
+    }
+
+    /** The same on the given host. */
+    public static Metadata embedded(
+            MetaSettings settings, String node, String peerAddress, Meters meters, Scheduler scheduler, Host host)
+            throws IOException {
+        MetaMember member = new MetaMember(settings, host);
         member.measure(meters);
         Metadata metadata = new Metadata(
-                member, new LocalTransport(member), node, peerAddress, settings.timing(), meters, scheduler);
+                member, new LocalTransport(member), node, peerAddress, settings.timing(), meters, scheduler, host);
         metadata.lease.keptBy(member);
         return metadata;
     }
@@ -120,12 +129,27 @@ public final class Metadata implements AutoCloseable {
             MetaSettings.Timing timing,
             Meters meters,
             Scheduler scheduler) {
+        Host host = Host.system();
+        return remote(
+                new RatisNetwork(tls, scheduler, host), members, node, peerAddress, timing, meters, scheduler, host);
+    }
+
+    /** The same on the given host and network. Closes the network with itself. */
+    public static Metadata remote(
+            MemberNetwork network,
+            List<String> members,
+            String node,
+            String peerAddress,
+            MetaSettings.Timing timing,
+            Meters meters,
+            Scheduler scheduler,
+            Host host) {
         MetaSettings.checkMembers(members);
         if (members.isEmpty()) {
             throw new IllegalArgumentException("members: [] (expected: at least one address)");
         }
-        Transport transport = new RemoteTransport(members, tls, scheduler);
-        return new Metadata(null, transport, node, peerAddress, timing, meters, scheduler);
+        Transport transport = new RemoteTransport(network, members, scheduler, host);
+        return new Metadata(null, transport, node, peerAddress, timing, meters, scheduler, host);
     }
 
     private void leaseLost() {

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 
 /** The time for which one request waits for a moving connection. Its steps follow each other, on any thread. */
@@ -10,10 +11,13 @@ final class MoveWait {
     private static final long LONGEST_MILLIS = 2_000;
     private static final long SHORTEST_PAUSE_MILLIS = 20;
 
+    private final Host host;
     private final Scheduler scheduler;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
 
-    MoveWait(Scheduler scheduler) {
+    MoveWait(Scheduler scheduler, Host host) {
+        this.host = host;
+        this.startNanos = host.nanos();
         this.scheduler = scheduler;
     }
 
@@ -34,6 +38,6 @@ final class MoveWait {
     }
 
     private long passedMillis() {
-        return (System.nanoTime() - startNanos) / 1_000_000;
+        return (host.nanos() - startNanos) / 1_000_000;
     }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -33,6 +34,7 @@ final class NodeLease implements AutoCloseable {
 
     private static final long JOIN_PAUSE_MILLIS = 200;
 
+    private final Host host;
     private final MetaClient client;
     private final Scheduler scheduler;
     private final String node;
@@ -43,7 +45,7 @@ final class NodeLease implements AutoCloseable {
     private final Scheduler.RepeatingTask renewal;
 
     /** Identifies the current run. Differs from earlier runs unless the system clock was set back. */
-    private volatile long incarnation = System.currentTimeMillis();
+    private volatile long incarnation;
 
     /** When the last successful renewal was sent. Only valid while {@link #isHeld}. */
     private volatile long renewedAt;
@@ -76,7 +78,10 @@ final class NodeLease implements AutoCloseable {
             long leaseMillis,
             Scheduler scheduler,
             Runnable lost,
-            Runnable joinedAgain) {
+            Runnable joinedAgain,
+            Host host) {
+        this.host = host;
+        this.incarnation = host.millis();
         this.client = client;
         this.scheduler = scheduler;
         this.node = node;
@@ -140,7 +145,7 @@ final class NodeLease implements AutoCloseable {
 
     /** Whether a recent renewal has succeeded, which also shows that the metadata stores changes. */
     boolean isRenewed() {
-        return isHeld && System.nanoTime() - renewedAt < leaseNanos / 4 * 3;
+        return isHeld && host.nanos() - renewedAt < leaseNanos / 4 * 3;
     }
 
     /** Starts a run. A process with the same node name at the address {@code gone} has stopped. */
@@ -156,7 +161,7 @@ final class NodeLease implements AutoCloseable {
     }
 
     private CompletionStage<Outcome> sendJoin(String gone) {
-        long sentAt = System.nanoTime();
+        long sentAt = host.nanos();
         return client.send(new Command.JoinNode(node, incarnation, peerAddress, gone, features))
                 .whenComplete((outcome, fault) -> {
                     if (outcome != null && outcome.result() instanceof Result.Done) {
@@ -181,7 +186,7 @@ final class NodeLease implements AutoCloseable {
             }
             isSending = true;
         }
-        long sentAt = System.nanoTime();
+        long sentAt = host.nanos();
         CompletionStage<Outcome> unused = client.send(new Command.RenewNode(node, incarnation))
                 .whenComplete((outcome, fault) -> answered(sentAt, outcome, fault));
     }
@@ -208,7 +213,7 @@ final class NodeLease implements AutoCloseable {
 
     /** Joins again after the lease was lost. Another process that has the name by now is newer, so it keeps it. */
     private void joinAgain() {
-        incarnation = Math.max(incarnation + 1, System.currentTimeMillis());
+        incarnation = Math.max(incarnation + 1, host.millis());
         CompletionStage<Outcome> unused = join(NONE).whenComplete((outcome, fault) -> {
             if (outcome != null && outcome.result() instanceof Result.StillEnding) {
                 scheduler.after(JOIN_PAUSE_MILLIS, () -> {

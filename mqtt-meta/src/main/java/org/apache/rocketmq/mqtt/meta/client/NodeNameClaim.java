@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Result;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * name is taken at once. This is certain if it had this process's own address, or a local address without a listener.
  * Used once, by the thread that starts the node.
  */
-record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leaseMillis) {
+record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leaseMillis, Host host) {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeNameClaim.class);
 
@@ -40,12 +41,12 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
         String gone = peerAddress;
         String waitedFor = null;
         while (true) {
-            Outcome outcome = await(lease.join(gone), patience);
+            Outcome outcome = await(lease.join(gone), patience, host);
             if (outcome.result() instanceof Result.Refused refused) {
                 throw new GatewayException(Category.FATAL, "node not joined: " + refused.why());
             }
             if (outcome.result() instanceof Result.StillEnding) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                host.sleep(Duration.ofMillis(PAUSE_MILLIS));
                 continue;
             }
             if (!(outcome.result() instanceof Result.NameTaken taken)) {
@@ -58,8 +59,8 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
                 continue;
             }
             if (waitedFor == null) {
-                deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2 * leaseMillis + MARGIN_MILLIS);
-            } else if (System.nanoTime() - deadline > 0) {
+                deadline = host.nanos() + TimeUnit.MILLISECONDS.toNanos(2 * leaseMillis + MARGIN_MILLIS);
+            } else if (host.nanos() - deadline > 0) {
                 throw new GatewayException(
                         Category.FATAL,
                         "node name: " + node + ", of the process at \"" + other
@@ -73,7 +74,7 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
                         leaseMillis);
                 waitedFor = other;
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
         }
     }
 
@@ -84,11 +85,11 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
             return false;
         }
         try {
-            InetAddress host = InetAddress.getByName(address.substring(0, colon));
+            InetAddress ip = InetAddress.getByName(address.substring(0, colon));
             int port = Integer.parseInt(address.substring(colon + 1));
-            boolean isLocal = host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null;
+            boolean isLocal = ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null;
             // only for a local address, a refused connection proves that no process listens
-            return isLocal && isRefused(new InetSocketAddress(host, port));
+            return isLocal && isRefused(new InetSocketAddress(ip, port));
         } catch (IOException | IllegalArgumentException e) {
             LOG.debug("cannot check whether address={} is in use", address, e);
             return false;
@@ -105,9 +106,9 @@ record NodeNameClaim(NodeLease lease, String node, String peerAddress, long leas
     }
 
     /** Waits for a stage and converts its failure. */
-    static <T> T await(CompletionStage<T> stage, Duration patience) throws InterruptedException {
+    static <T> T await(CompletionStage<T> stage, Duration patience, Host host) throws InterruptedException {
         try {
-            return stage.toCompletableFuture().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return host.await(stage, patience);
         } catch (ExecutionException e) {
             throw GatewayException.of(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {

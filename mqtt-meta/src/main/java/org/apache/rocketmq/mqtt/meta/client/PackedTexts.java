@@ -34,8 +34,8 @@ final class PackedTexts {
         }
     }
 
-    PackedTexts() {
-        hash = SipHash.withRandomKey();
+    PackedTexts(SipHash hash) {
+        this.hash = hash;
         Arrays.setAll(segments, i -> new Segment(new byte[][] {EMPTY}, 0));
     }
 

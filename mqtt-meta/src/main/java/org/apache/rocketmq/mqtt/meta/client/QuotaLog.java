@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PlainText;
 import org.apache.rocketmq.mqtt.common.internal.QuotaKind;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
@@ -18,9 +19,10 @@ final class QuotaLog {
     private static final Logger LOG = LoggerFactory.getLogger(QuotaLog.class);
 
     private final Map<QuotaKind, Meters.Counter> counters = new EnumMap<>(QuotaKind.class);
-    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle log;
 
-    QuotaLog(Meters meters) {
+    QuotaLog(Meters meters, Host host) {
+        this.log = LogThrottle.everyTenSeconds(host::nanos);
         for (QuotaKind kind : QuotaKind.values()) {
             counters.put(kind, meters.counter("mqtt_quota_refusals", "quota", kind.tag()));
         }

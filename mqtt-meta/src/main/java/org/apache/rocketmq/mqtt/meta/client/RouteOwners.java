@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.topic.SipHash;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 
 /**
@@ -29,8 +30,8 @@ final class RouteOwners {
     /** The number of rows of other nodes. If it is 0, {@link #others} returns at once. */
     private volatile int otherRows;
 
-    RouteOwners(RouteRow.Kind kind, String self) {
-        this(kind, self, new PackedTexts());
+    RouteOwners(RouteRow.Kind kind, String self, SipHash hash) {
+        this(kind, self, new PackedTexts(hash));
     }
 
     private RouteOwners(RouteRow.Kind kind, String self, PackedTexts stored) {

@@ -9,10 +9,9 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -41,6 +40,7 @@ final class RoutePoller implements AutoCloseable {
     /** The time without a page of a snapshot after which waiting for a revision fails. */
     private static final long PATIENCE_MILLIS = 10_000;
 
+    private final Host host;
     private final Transport transport;
     private final RouteReplica replica;
     private final NodeLease lease;
@@ -49,7 +49,7 @@ final class RoutePoller implements AutoCloseable {
     private final Consumer<Throwable> failure;
     private final Scheduler scheduler;
     private final Scheduler.RepeatingTask expiryCheck;
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-meta-watch"));
+    private final ExecutorService thread;
 
     // guarded by waiting
     private final PriorityQueue<Waiter> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiter::revision));
@@ -68,7 +68,7 @@ final class RoutePoller implements AutoCloseable {
     private volatile long freshAt;
     private volatile boolean isFresh;
     /** When the last page of a snapshot was applied. */
-    private volatile long loadedAt = System.nanoTime() - PATIENCE_MILLIS * 1_000_000;
+    private volatile long loadedAt;
 
     private record Waiter(long revision, long untilNanos, CompletableFuture<Void> there) {}
 
@@ -83,7 +83,11 @@ final class RoutePoller implements AutoCloseable {
             MetaNodes nodes,
             Runnable hasWills,
             Consumer<Throwable> failure,
-            Scheduler scheduler) {
+            Scheduler scheduler,
+            Host host) {
+        this.host = host;
+        this.thread = host.newPool("mqtt-meta-watch", 1, Integer.MAX_VALUE);
+        this.loadedAt = host.nanos() - PATIENCE_MILLIS * 1_000_000;
         this.transport = transport;
         this.replica = replica;
         this.lease = lease;
@@ -122,7 +126,7 @@ final class RoutePoller implements AutoCloseable {
         while (true) {
             long before = loadedAt;
             try {
-                NodeNameClaim.await(done, patience);
+                NodeNameClaim.await(done, patience, host);
                 return;
             } catch (GatewayException e) {
                 if (done.isCompletedExceptionally() || loadedAt == before) {
@@ -138,8 +142,7 @@ final class RoutePoller implements AutoCloseable {
             if (reached >= revision) {
                 return CompletableFuture.completedStage(null);
             }
-            Waiter waiter =
-                    new Waiter(revision, System.nanoTime() + PATIENCE_MILLIS * 1_000_000, new CompletableFuture<>());
+            Waiter waiter = new Waiter(revision, host.nanos() + PATIENCE_MILLIS * 1_000_000, new CompletableFuture<>());
             waiting.add(waiter);
             return waiter.there();
         }
@@ -153,7 +156,7 @@ final class RoutePoller implements AutoCloseable {
 
     /** Whether there was an answer in the last few seconds. */
     boolean isFresh() {
-        return isFresh && System.nanoTime() - freshAt < FRESH_MILLIS * 1_000_000;
+        return isFresh && host.nanos() - freshAt < FRESH_MILLIS * 1_000_000;
     }
 
     private void onThread(Runnable task) {
@@ -226,7 +229,7 @@ final class RoutePoller implements AutoCloseable {
         }
         if (delta.isSnapshot()) {
             cursor = delta.next();
-            loadedAt = System.nanoTime();
+            loadedAt = host.nanos();
         }
         isBehind = delta.latest() - since >= ROWS;
         // Between the pages of a snapshot, polls for changes tell the leader more than this node has.
@@ -242,7 +245,7 @@ final class RoutePoller implements AutoCloseable {
         }
         applyRoutes(query, delta);
         if (cursor == null) {
-            freshAt = System.nanoTime();
+            freshAt = host.nanos();
             isFresh = true;
             release(since);
         }
@@ -270,7 +273,7 @@ final class RoutePoller implements AutoCloseable {
     }
 
     private void expire() {
-        long now = System.nanoTime();
+        long now = host.nanos();
         if (now - loadedAt < PATIENCE_MILLIS * 1_000_000) {
             return;
         }

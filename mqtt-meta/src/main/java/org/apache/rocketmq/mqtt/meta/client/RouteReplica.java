@@ -4,11 +4,13 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.topic.FilterIndex;
+import org.apache.rocketmq.mqtt.common.topic.SipHash;
 import org.apache.rocketmq.mqtt.meta.command.Answer.RouteDelta;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +48,11 @@ final class RouteReplica {
     }
 
     /** @param node name of this node */
-    RouteReplica(String node) {
-        filters = new RouteOwners(RouteRow.Kind.FILTER, node);
-        clients = new RouteOwners(RouteRow.Kind.PEER, node);
+    RouteReplica(String node, Host host) {
+
+        SipHash hash = new SipHash(host.secrets().nextLong(), host.secrets().nextLong());
+        filters = new RouteOwners(RouteRow.Kind.FILTER, node, hash);
+        clients = new RouteOwners(RouteRow.Kind.PEER, node, hash);
     }
 
     void match(TopicName topic, Consumer<TopicFilter> found) {

@@ -44,11 +44,15 @@ final class RouteSender {
     private static final class Batch {
         final Set<TopicFilter> filters = new LinkedHashSet<>();
         final List<CompletableFuture<Void>> callers = new ArrayList<>();
-        final long begunAtNanos = System.nanoTime();
+        final long begunAtNanos;
         int characters;
 
-        boolean isOld() {
-            return System.nanoTime() - begunAtNanos > OPEN_NANOS;
+        Batch(long nowNanos) {
+            begunAtNanos = nowNanos;
+        }
+
+        boolean isOld(long nowNanos) {
+            return nowNanos - begunAtNanos > OPEN_NANOS;
         }
     }
 
@@ -69,14 +73,15 @@ final class RouteSender {
     private synchronized CompletionStage<Void> send(Change change, TopicFilter filter) {
         Batch opposite = open.get(change == Change.ADD ? Change.REMOVE : Change.ADD);
         Batch same = open.get(change);
-        if ((opposite != null && opposite.filters.contains(filter)) || (same != null && same.isOld())) {
+        if ((opposite != null && opposite.filters.contains(filter))
+                || (same != null && same.isOld(meta.host().nanos()))) {
             open.clear(); // these changes need commands of their own, in their order
             same = null;
         }
         if (same != null) {
             return join(same, filter);
         }
-        Batch begun = new Batch();
+        Batch begun = new Batch(meta.host().nanos());
         open.put(change, begun);
         CompletionStage<Void> joined = join(begun, filter);
         completeWith(begun, command(change, begun));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,14 +29,16 @@ final class FolderCheck {
     private final GroupFile group;
     private final long committed;
     private final RaftLogFolder log;
-    private final SnapshotStorage snapshots = new SnapshotStorage(1);
+    private final SnapshotStorage snapshots;
 
     private long lastInLog = -1;
 
     /** @param committed last entry that this member has reported as committed to the others; -1 if none is known */
-    FolderCheck(Path directory, String self, GroupFile group, long committed) {
+    FolderCheck(Path directory, String self, GroupFile group, long committed, Host host) {
+
         this.directory = directory;
         this.self = self;
+        this.snapshots = new SnapshotStorage(1, host);
         this.group = group;
         this.committed = committed;
         this.log = RaftLogFolder.of(directory, group.id());

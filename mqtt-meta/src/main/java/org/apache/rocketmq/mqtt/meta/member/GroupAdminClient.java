@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -39,7 +40,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedFunction;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class GroupAdminClient {
     /** The time for the other members after the first answer. A missing host does not even refuse the connection. */
     private static final Duration REST_PATIENCE = Duration.ofSeconds(2);
 
+    private final Host host;
     private final Parameters tls;
     private final Duration patience;
     private final ClientId clientId = ClientId.randomId();
@@ -77,7 +79,8 @@ public final class GroupAdminClient {
     }
 
     /** @param patience maximum time for each answer */
-    public GroupAdminClient(Parameters tls, Duration patience) {
+    public GroupAdminClient(Parameters tls, Duration patience, Host host) {
+        this.host = host;
         this.tls = tls;
         this.patience = patience;
     }
@@ -149,16 +152,16 @@ public final class GroupAdminClient {
         Map<String, Optional<GroupInfo>> answers = new ConcurrentHashMap<>();
         BlockingQueue<Boolean> ends = new ArrayBlockingQueue<>(addresses.size() + 1);
         for (String address : addresses) {
-            DaemonThreads.named("mqtt-meta-inquiry")
-                    .newThread(() -> ends.add(ask(address, answers)))
-                    .start();
+            ExecutorService thread = host.newPool("mqtt-meta-inquiry", 1, 1);
+            thread.execute(() -> ends.add(ask(address, answers)));
+            thread.shutdown();
         }
         long rest = patience.toNanos();
         try {
             for (int open = addresses.size(); open > 0; open--) {
-                long begin = System.nanoTime();
+                long begin = host.nanos();
                 Boolean hasAnswered = ends.poll(rest, TimeUnit.NANOSECONDS);
-                rest -= System.nanoTime() - begin;
+                rest -= host.nanos() - begin;
                 rest = Boolean.TRUE.equals(hasAnswered) ? Math.min(rest, restPatience.toNanos()) : rest;
             }
         } catch (InterruptedException e) {

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -30,6 +31,7 @@ final class GroupFinder {
     /** A new group needs all answers, and the first connection can take seconds on a busy host. */
     private static final Duration ALL_PATIENCE = Duration.ofSeconds(10);
 
+    private final Host host;
     private final MetaSettings settings;
     private final Path directory;
     private final List<String> configured;
@@ -42,7 +44,8 @@ final class GroupFinder {
 
     private volatile String obstacle = "the other members are asked for their group";
 
-    GroupFinder(MetaSettings settings, GroupAdminClient groupAdmin) {
+    GroupFinder(MetaSettings settings, GroupAdminClient groupAdmin, Host host) {
+        this.host = host;
         this.settings = settings;
         this.directory = settings.directory();
         this.configured = RaftMembers.names(settings);
@@ -65,7 +68,8 @@ final class GroupFinder {
                             directory,
                             self,
                             found.get(),
-                            committedIndex(found.get().id()))
+                            committedIndex(found.get().id()),
+                            host)
                     .passes()) {
                 found = Optional.empty();
             }

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -17,6 +16,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.function.CheckedFunction;
 import org.apache.ratis.util.function.CheckedSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
@@ -40,6 +40,7 @@ final class GroupJoin implements Runnable {
     /** The leader continues a change after this time, so a longer one would only hide that it has failed. */
     private static final Duration CHANGE_PATIENCE = Duration.ofSeconds(10);
 
+    private final Host host;
     private final Path directory;
     private final String self;
     private final GroupFinder finder;
@@ -61,7 +62,9 @@ final class GroupJoin implements Runnable {
             GroupFinder finder,
             GroupAdminClient groupAdmin,
             CheckedFunction<GroupFile, RaftServer.Division, IOException> open,
-            Consumer<Throwable> failure) {
+            Consumer<Throwable> failure,
+            Host host) {
+        this.host = host;
         this.directory = settings.directory();
         this.self = settings.self();
         this.finder = finder;
@@ -108,7 +111,7 @@ final class GroupJoin implements Runnable {
                 checkOpen();
                 return result.get();
             }
-            TimeUnit.MILLISECONDS.sleep(pause);
+            host.sleep(Duration.ofMillis(pause));
         }
     }
 

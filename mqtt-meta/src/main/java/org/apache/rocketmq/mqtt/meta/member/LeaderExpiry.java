@@ -3,9 +3,12 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Lets the leader expire silent nodes, sessions and retained messages, and end the delays of wills, with log entries.
  * Runs on the scheduler of the member.
  */
-final class LeaderExpiry {
+public final class LeaderExpiry {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderExpiry.class);
 
@@ -34,9 +37,12 @@ final class LeaderExpiry {
     /** Only does what is due, because all nodes were renewed later. */
     private static final Command WITHOUT_NODES = new Command.ExpireNodes(0);
 
-    private final MetaMember member;
+    private final Host host;
+    private final Replica replica;
+    private final Function<byte[], CompletionStage<Reply>> log;
+    private final Scheduler scheduler;
     private final MetaSettings.Timing timing;
-    private final String sender = "leader-" + UUID.randomUUID();
+    private final String sender;
     private long sequence;
     private boolean isSending;
     /** Whether the last entry may have left expired sessions. */
@@ -44,15 +50,29 @@ final class LeaderExpiry {
     /** Whether an extra round is planned for the moment at which a lease ends. */
     private boolean isAwaitingEnd;
 
-    private long sentAt = System.nanoTime();
-    private long sessionsCheckedAt = System.nanoTime();
-    private long lastRound = System.nanoTime();
-    private long leasesRestartedAt = System.nanoTime() - TimeUnit.DAYS.toNanos(1);
+    private long sentAt;
+    private long sessionsCheckedAt;
+    private long lastRound;
+    private long leasesRestartedAt;
 
     private volatile @Nullable Supplier<Command.RenewNode> ownLease;
 
-    LeaderExpiry(MetaMember member, MetaSettings.Timing timing) {
-        this.member = member;
+    /** @param log appends an entry */
+    public LeaderExpiry(
+            Replica replica,
+            Function<byte[], CompletionStage<Reply>> log,
+            MetaSettings.Timing timing,
+            Scheduler scheduler,
+            Host host) {
+        this.host = host;
+        this.sender = "leader-" + host.newUuid();
+        this.sentAt = host.nanos();
+        this.sessionsCheckedAt = host.nanos();
+        this.lastRound = host.nanos();
+        this.leasesRestartedAt = host.nanos() - TimeUnit.DAYS.toNanos(1);
+        this.replica = replica;
+        this.log = log;
+        this.scheduler = scheduler;
         this.timing = timing;
     }
 
@@ -66,29 +86,33 @@ final class LeaderExpiry {
         return Math.max(20, Math.min(250, timing.nodeLease().toMillis() / 5));
     }
 
-    /** Runs one round. Called repeatedly by one thread. */
-    void runOnce() {
+    /** Runs until the scheduler stops. */
+    public void start() {
+        scheduler.every(pauseMillis(), this::runOnce);
+    }
+
+    private void runOnce() {
         long lease = timing.nodeLease().toMillis();
         detectPause();
-        if (isSending || member.leadsForMillis() < 0) {
+        if (isSending || replica.leadsForMillis() < 0) {
             return;
         }
-        long now = member.clockMillis();
-        boolean isAnythingDue = member.isAnythingDue();
+        long now = replica.clockMillis();
+        boolean isAnythingDue = replica.state().isAnythingDue(now);
         // nodes that could not reach a leader get a full lease to reach this one
-        if (millisSince(leasesRestartedAt) < lease || member.leadsForMillis() < lease) {
+        if (millisSince(leasesRestartedAt) < lease || replica.leadsForMillis() < lease) {
             if (isAnythingDue) {
                 send(List.of(WITHOUT_NODES));
             }
             return;
         }
-        long sinceLastEntry = now - member.stateMillis().orElse(now);
-        List<Answer.Living> nodes = ((Answer.ClusterView) member.ask(new Query.Cluster())).nodes();
+        long sinceLastEntry = now - replica.state().clockMillis();
+        List<Answer.Living> nodes = ((Answer.ClusterView) replica.state().query(new Query.Cluster())).nodes();
         long left = shortestLease(nodes, sinceLastEntry, lease);
         boolean isAnyDead = left < 0;
         if (!isAnyDead && left < pauseMillis() && !isAwaitingEnd) {
             isAwaitingEnd = true;
-            member.onScheduler(left + 1, () -> {
+            scheduler.after(left + 1, () -> {
                 isAwaitingEnd = false;
                 runOnce();
             });
@@ -98,7 +122,7 @@ final class LeaderExpiry {
         Command expireNodes = new Command.ExpireNodes(now - lease);
         long sessionExpiry = timing.sessionExpiry().toMillis();
         if (hasMoreSessions || millisSince(sessionsCheckedAt) >= Math.min(SESSION_CHECK_MILLIS, sessionExpiry)) {
-            sessionsCheckedAt = System.nanoTime();
+            sessionsCheckedAt = host.nanos();
             // together, because a fleet of sessions takes minutes, in which nodes can die
             send(List.of(expireNodes, new Command.ExpireSessions(now - sessionExpiry, MAX_SESSIONS)));
         } else if (isAnyDead || isAnythingDue || isRegular) {
@@ -117,14 +141,14 @@ final class LeaderExpiry {
                 .orElse(lease);
     }
 
-    private static long millisSince(long nanos) {
-        return (System.nanoTime() - nanos) / 1_000_000;
+    private long millisSince(long nanos) {
+        return (host.nanos() - nanos) / 1_000_000;
     }
 
     /** Restarts all leases after a pause of this process, because a node in the same process paused too. */
     private void detectPause() {
         long passed = millisSince(lastRound);
-        lastRound = System.nanoTime();
+        lastRound = host.nanos();
         if (passed > pauseMillis() + timing.nodeLease().toMillis() / 4) {
             LOG.debug("leases restart after a pause of this process passed={} ms", passed);
             leasesRestartedAt = lastRound;
@@ -134,20 +158,20 @@ final class LeaderExpiry {
     private void send(List<Command> commands) {
         isSending = true;
         hasMoreSessions = false;
-        sentAt = System.nanoTime();
+        sentAt = host.nanos();
         List<Command> all = new ArrayList<>(commands);
         Supplier<Command.RenewNode> own = ownLease;
         if (own != null) {
             all.add(0, own.get());
         }
-        member.submit(MetaCodec.ENTRY.encode(new Entry(0, sender, ++sequence, all)))
-                .whenComplete((reply, fault) -> member.onScheduler(0, () -> done(commands, reply, fault)));
+        log.apply(MetaCodec.ENTRY.encode(new Entry(0, sender, ++sequence, all)))
+                .whenComplete((reply, fault) -> scheduler.after(0, () -> done(commands, reply, fault)));
     }
 
     private void done(List<Command> commands, Reply reply, Throwable fault) {
         isSending = false;
         if (fault != null || millisSince(sentAt) > timing.nodeLease().toMillis() / 4) {
-            leasesRestartedAt = System.nanoTime();
+            leasesRestartedAt = host.nanos();
         }
         if (fault != null) {
             LOG.debug("commands failed, will be repeated: {}", commands, fault);

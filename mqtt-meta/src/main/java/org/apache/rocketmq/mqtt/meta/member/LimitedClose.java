@@ -5,10 +5,11 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,22 +21,22 @@ final class LimitedClose {
     private LimitedClose() {}
 
     /** Interrupts the closing after the patience, and then waits as long again. */
-    static void close(Closeable server, Duration patience) throws IOException {
+    static void close(Closeable server, Duration patience, Host host) throws IOException {
         FutureTask<Boolean> closing = new FutureTask<>(() -> {
             server.close();
             return true;
         });
-        Thread thread = DaemonThreads.named("mqtt-meta-close").newThread(closing);
-        thread.start();
+        ExecutorService thread = host.newPool("mqtt-meta-close", 1, 1);
+        thread.execute(closing);
+        thread.shutdown();
         try {
-            thread.join(patience.toMillis());
-            if (!closing.isDone()) {
+            if (!thread.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("the Raft server did not close in {} ms and is interrupted", patience.toMillis());
-                thread.interrupt();
+                thread.shutdownNow();
             }
             closing.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            thread.interrupt();
+            thread.shutdownNow();
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the Raft server did not close", e);

@@ -7,20 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.apache.ratis.util.FileUtils;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.meta.command.Answer;
-import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.state.DataFormat;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
-import org.apache.rocketmq.mqtt.meta.state.WildcardSearch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Owns the state to which entries are applied, and replaces it by a snapshot. The thread that applies entries opens,
- * changes and replaces it; any thread may query it. Queries fail with category RETRY while it is closed.
+ * changes and replaces it; any thread may query it.
  *
  * <p>A damaged state is renamed to {@code state.damaged} and replaced by the latest snapshot. Without a snapshot, the
  * log is complete and rebuilds the state.
@@ -142,28 +137,10 @@ final class LiveState {
         return open == null ? OptionalLong.empty() : OptionalLong.of(open.clockMillis());
     }
 
-    /** False while a snapshot replaces the state. */
-    boolean hasNoRetained() {
-        MetaState open = state;
-        return open != null && !open.hasRetained();
-    }
-
-    /** @throws GatewayException of category RETRY if the state is closed */
-    Answer ask(Query query) {
-        return readable().query(query);
-    }
-
-    /** @throws GatewayException of category RETRY if the state is closed */
-    WildcardSearch search(Query.FindRetained query) {
-        return readable().search(query);
-    }
-
-    private MetaState readable() {
-        MetaState open = state;
-        if (open == null) {
-            throw new GatewayException(Category.RETRY, "the state of this member is not open");
-        }
-        return open;
+    /** Null while a snapshot replaces the state. */
+    @Nullable
+    MetaState ifOpen() {
+        return state;
     }
 
     void close() {

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class MemberAudit implements AutoCloseable {
 
     final Comparisons comparisons = new Comparisons();
 
-    private final ThreadScheduler thread = new ThreadScheduler("mqtt-meta-audit");
+    private final ThreadScheduler thread;
     private final Path directory;
     private final String self;
     private final StateChecksums checksums;
@@ -43,7 +44,8 @@ final class MemberAudit implements AutoCloseable {
 
     private volatile @Nullable String logDamage;
 
-    MemberAudit(MetaSettings settings, StateChecksums checksums, GroupAdminClient groupAdmin) {
+    MemberAudit(MetaSettings settings, StateChecksums checksums, GroupAdminClient groupAdmin, Host host) {
+        this.thread = host.newScheduler("mqtt-meta-audit");
         this.directory = settings.directory();
         this.self = RaftMembers.self(settings);
         this.checksums = checksums;

@@ -13,12 +13,12 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -49,6 +49,7 @@ public final class MembershipAdmin {
     /** Time for all gateways to learn a new member, before the operator stops another one. */
     private static final long GATEWAY_UPDATE_MILLIS = 3 * GATEWAY_REFRESH_MILLIS;
 
+    private final Host host;
     private final Collection<String> known;
     private final GroupAdminClient groupAdmin;
     private final Duration patience;
@@ -75,10 +76,12 @@ public final class MembershipAdmin {
      * @param patience maximum time to find a leader, and for a new member to find the group
      * @param catchUp maximum time for a new member to receive all data
      */
-    public MembershipAdmin(Collection<String> known, @Nullable TlsFiles tls, Duration patience, Duration catchUp) {
+    public MembershipAdmin(
+            Collection<String> known, @Nullable TlsFiles tls, Duration patience, Duration catchUp, Host host) {
+        this.host = host;
         this.known = List.copyOf(known);
         this.groupAdmin =
-                new GroupAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), ANSWER_PATIENCE);
+                new GroupAdminClient(RaftSetup.tls(tls == null ? null : TlsIdentity.of(tls)), ANSWER_PATIENCE, host);
         this.patience = patience;
         this.catchUp = catchUp;
     }
@@ -115,8 +118,8 @@ public final class MembershipAdmin {
     }
 
     /** Gives all gateways time to learn a new member. Call this before another member may stop. */
-    public static void awaitGateways() throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(GATEWAY_UPDATE_MILLIS);
+    public void awaitGateways() throws InterruptedException {
+        host.sleep(Duration.ofMillis(GATEWAY_UPDATE_MILLIS));
     }
 
     /** Makes all members take a checksum of their state, and waits for the results. */
@@ -135,10 +138,10 @@ public final class MembershipAdmin {
             Map.Entry<Long, Map<String, String>> most = Collections.max(
                     byIndex.entrySet(),
                     Comparator.comparingInt(each -> each.getValue().size()));
-            if (most.getValue().size() == found.view().answering().size() || System.nanoTime() - deadline > 0) {
+            if (most.getValue().size() == found.view().answering().size() || host.nanos() - deadline > 0) {
                 return new Checksums(found.view().members(), most.getKey(), most.getValue());
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
         }
     }
 
@@ -191,7 +194,7 @@ public final class MembershipAdmin {
     private void awaitNewMember(Found found, String address) throws InterruptedException {
         String members = String.join(",", found.view().members());
         long deadline = deadline();
-        long started = System.nanoTime() + Math.min(ANSWER_PATIENCE.toNanos(), patience.toNanos());
+        long started = host.nanos() + Math.min(ANSWER_PATIENCE.toNanos(), patience.toNanos());
         while (true) {
             try {
                 Optional<GroupInfo> group = groupAdmin.ask(address);
@@ -201,12 +204,12 @@ public final class MembershipAdmin {
                 if (group.isPresent()) {
                     throw refusal(address + ": has metadata of another group (expected: an empty folder)");
                 }
-                if (System.nanoTime() - deadline > 0) {
+                if (host.nanos() - deadline > 0) {
                     throw refusal(address + ": has not found the group (expected: membersAddress=" + members + ","
                             + address + " in its configuration)");
                 }
             } catch (IOException e) {
-                if (System.nanoTime() - started >= 0) { // before, the member may be starting or joining
+                if (host.nanos() - started >= 0) { // before, the member may be starting or joining
                     throw new GatewayException(
                             Category.RETRY,
                             address
@@ -215,7 +218,7 @@ public final class MembershipAdmin {
                             e);
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
         }
     }
 
@@ -239,12 +242,12 @@ public final class MembershipAdmin {
             } catch (IOException e) {
                 fault = e;
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
             now = find();
             if (Set.copyOf(now.view().members()).equals(Set.copyOf(members))) {
                 return now.view(); // the leader changed before it answered
             }
-            if (!isTransient(fault) || System.nanoTime() - deadline > 0) {
+            if (!isTransient(fault) || host.nanos() - deadline > 0) {
                 throw new GatewayException(Category.RETRY, "the members are not changed: " + fault, fault);
             }
         }
@@ -284,18 +287,18 @@ public final class MembershipAdmin {
                         .toList();
                 return new Found(groupInfo.id(), new View(groupInfo.leader(), groupInfo.members(), answering));
             }
-            if (System.nanoTime() - deadline > 0) {
+            if (host.nanos() - deadline > 0) {
                 throw new GatewayException(
                         Category.RETRY,
                         "no leader (expected: most of the members run; " + answers.size() + " of "
                                 + String.join(",", known) + " answer)");
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            host.sleep(Duration.ofMillis(PAUSE_MILLIS));
         }
     }
 
     private long deadline() {
-        return System.nanoTime() + patience.toNanos();
+        return host.nanos() + patience.toNanos();
     }
 
     private static List<String> with(List<String> members, String address) {

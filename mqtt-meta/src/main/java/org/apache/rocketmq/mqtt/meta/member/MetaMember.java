@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,8 +30,8 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -63,9 +63,10 @@ public final class MetaMember implements AutoCloseable {
     /** The time for another member to answer about its group. */
     private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(10);
 
+    private final Host host;
     private final MetaSettings settings;
-    private final ThreadScheduler scheduler = new ThreadScheduler("mqtt-meta-member");
-    private final Leadership leadership = new Leadership();
+    private final ThreadScheduler scheduler;
+    private final Replica replica;
     private final CommitReports commitReports = new CommitReports();
     private final SystemTimes times;
     private final MetaStateMachine machine;
@@ -90,29 +91,32 @@ public final class MetaMember implements AutoCloseable {
     private final AtomicLong calls = new AtomicLong();
 
     /** Creates the directory, but opens no port. Fails with category FATAL if the settings do not match the data. */
-    public MetaMember(MetaSettings settings) throws IOException {
+    public MetaMember(MetaSettings settings, Host host) throws IOException {
+        this.host = host;
+        this.scheduler = host.newScheduler("mqtt-meta-member");
         this.settings = settings;
         Files.createDirectories(settings.directory());
-        this.times = new SystemTimes(settings.directory(), System::currentTimeMillis);
+        this.times = new SystemTimes(settings.directory(), host::millis);
         this.machine = new MetaStateMachine(
                 settings.directory(),
                 settings.timing().snapshotEvery(),
                 scheduler,
-                leadership,
                 times,
-                fault -> failureListener.accept(fault));
+                fault -> failureListener.accept(fault),
+                host);
+        this.replica = machine.replica;
         this.id = RaftMembers.peerId(RaftMembers.self(settings));
         this.identity = settings.tls() == null ? null : TlsIdentity.of(settings.tls());
-        GroupAdminClient groupAdmin = new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE);
-        this.audit = new MemberAudit(settings, machine.checksums, groupAdmin);
-        this.health = new MemberHealth(settings, machine, leadership, audit.comparisons);
-        this.expiry = new LeaderExpiry(this, settings.timing());
-        GroupFinder finder = new GroupFinder(settings, groupAdmin);
+        GroupAdminClient groupAdmin = new GroupAdminClient(RaftSetup.tls(identity), ANSWER_PATIENCE, host);
+        this.audit = new MemberAudit(settings, machine.checksums, groupAdmin, host);
+        this.health = new MemberHealth(settings, machine, replica.leadership, audit.comparisons);
+        this.expiry = new LeaderExpiry(replica, this::submit, settings.timing(), scheduler, host);
+        GroupFinder finder = new GroupFinder(settings, groupAdmin, host);
         Optional<GroupFile> record = finder.findInFolder();
         Files.createDirectories(settings.directory().resolve("raft"));
         this.join = record.isPresent()
                 ? null
-                : new GroupJoin(settings, finder, groupAdmin, this::open, fault -> failureListener.accept(fault));
+                : new GroupJoin(settings, finder, groupAdmin, this::open, fault -> failureListener.accept(fault), host);
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(id)
                 .setOption(RaftStorage.StartupOption.RECOVER)
@@ -158,11 +162,13 @@ public final class MetaMember implements AutoCloseable {
         }
         server.start();
         if (join != null) {
-            DaemonThreads.named("mqtt-meta-group-search").newThread(join).start();
+            ExecutorService thread = host.newPool("mqtt-meta-group-search", 1, 1);
+            thread.execute(join);
+            thread.shutdown();
         }
         scheduler.every(expiry.pauseMillis(), this::handOverIfOutvoted);
         scheduler.every(expiry.pauseMillis(), this::requestChecksums);
-        scheduler.every(expiry.pauseMillis(), expiry::runOnce);
+        expiry.start();
         scheduler.every(expiry.pauseMillis(), this::observeTime);
         if (identity != null) {
             scheduler.every(identity.refreshMillis(), identity::refresh);
@@ -172,8 +178,8 @@ public final class MetaMember implements AutoCloseable {
     private void observeTime() {
         if (!isReady()) {
             times.pause();
-        } else if (leadsForMillis() >= 0) {
-            times.observe(clockMillis());
+        } else if (replica.leadsForMillis() >= 0) {
+            times.observe(replica.clockMillis());
         } else {
             boolean hasCaughtUp = hasCaughtUp(); // first, so that the time is not that of an earlier entry
             machine.stateMillis().ifPresentOrElse(millis -> times.follow(millis, hasCaughtUp), times::pause);
@@ -199,7 +205,7 @@ public final class MetaMember implements AutoCloseable {
         group = record.id();
         RaftServer.Division division = division();
         JoinFile.load(settings.directory())
-                .ifPresent(joining -> onScheduler(
+                .ifPresent(joining -> scheduler.after(
                         0,
                         new ElectionHold(
                                 division,
@@ -226,7 +232,7 @@ public final class MetaMember implements AutoCloseable {
     /** @throws GatewayException of category RETRY if there is no leader in time */
     public void awaitLeader(Duration patience) throws InterruptedException {
         try {
-            leadership.known().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            host.await(replica.leadership.known(), patience);
         } catch (TimeoutException e) {
             throw new GatewayException(
                     Category.RETRY, "no leader of the metadata members " + settings.members() + " in " + patience, e);
@@ -319,50 +325,26 @@ public final class MetaMember implements AutoCloseable {
 
     /** Answers from the applied entries, in the calling thread. A single member has applied all acknowledged ones. */
     public Answer ask(Query query) {
-        return machine.answer(query);
+        return replica.answer(query);
     }
 
     /** Like {@link #ask}, on another thread. */
     public CompletionStage<Answer> askAsync(Query query) {
-        return machine.answerAsync(query);
+        return replica.answerAsync(query);
     }
 
     /** Returns route changes as soon as there are any, at the latest after {@code waitMillis}. */
     public CompletionStage<RouteDelta> poll(Query.RouteChanges query, int waitMillis) {
-        return machine.routePolls().poll(query, waitMillis);
+        return replica.routePolls.poll(query, waitMillis);
     }
 
     /** @return true when all live nodes have the routes up to a revision; false after {@code waitMillis} */
     public CompletionStage<Boolean> barrier(long revision, int waitMillis) {
-        return machine.routePolls().barrier(revision, waitMillis);
-    }
-
-    /** How long this member has been the leader; negative if it does not lead. */
-    long leadsForMillis() {
-        return isLeader() ? leadership.leadsForMillis() : -1;
+        return replica.routePolls.barrier(revision, waitMillis);
     }
 
     RoutePolls routePolls() {
-        return machine.routePolls();
-    }
-
-    /** The time for a new entry. Only for the leader. */
-    long clockMillis() {
-        return machine.clockMillis();
-    }
-
-    /** See {@link org.apache.rocketmq.mqtt.meta.state.MetaState#isAnythingDue}. Only for the leader. */
-    boolean isAnythingDue() {
-        return machine.isAnythingDue();
-    }
-
-    /** The time of the last entry that was applied. */
-    OptionalLong stateMillis() {
-        return machine.stateMillis();
-    }
-
-    void onScheduler(long delayMillis, Runnable task) {
-        scheduler.after(delayMillis, task);
+        return replica.routePolls;
     }
 
     /** The followers that have answered recently; empty if this member does not lead. */
@@ -426,7 +408,7 @@ public final class MetaMember implements AutoCloseable {
         audit.close();
         handOver();
         scheduler.close();
-        LimitedClose.close(this::closeServer, CLOSE_PATIENCE);
+        LimitedClose.close(this::closeServer, CLOSE_PATIENCE, host);
     }
 
     /** Ratis would close its log first, and can hang if an entry arrives meanwhile. */

@@ -16,7 +16,6 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -26,7 +25,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -49,16 +48,16 @@ import org.slf4j.LoggerFactory;
  * <p>Owns the state and the snapshots. An exception while applying an entry stops the server, because the members would
  * differ otherwise.
  */
-final class MetaStateMachine extends BaseStateMachine {
+final class MetaStateMachine extends BaseStateMachine implements Replica.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaStateMachine.class);
 
+    private final Host host;
     private final SnapshotStorage snapshots;
-    private final QueryThreads readers = new QueryThreads();
-    final StateChecksums checksums = new StateChecksums();
+    final Replica replica;
+    final StateChecksums checksums;
     private final LiveState live;
-    private final RoutePolls routePolls;
-    private final Leadership leadership;
+
     private final SystemTimes times;
 
     private final Consumer<Throwable> failure;
@@ -81,13 +80,14 @@ final class MetaStateMachine extends BaseStateMachine {
             Path directory,
             long snapshotEvery,
             Scheduler scheduler,
-            Leadership leadership,
             SystemTimes times,
-            Consumer<Throwable> failure) {
-        this.snapshots = new SnapshotStorage(snapshotEvery);
-        this.live = new LiveState(directory, this::routesChanged);
-        this.routePolls = new RoutePolls(live, scheduler);
-        this.leadership = leadership;
+            Consumer<Throwable> failure,
+            Host host) {
+        this.host = host;
+        this.snapshots = new SnapshotStorage(snapshotEvery, host);
+        this.checksums = new StateChecksums(host);
+        this.replica = new Replica(this, scheduler, host);
+        this.live = new LiveState(directory, replica::routesChanged);
         this.times = times;
         this.failure = failure;
     }
@@ -95,14 +95,6 @@ final class MetaStateMachine extends BaseStateMachine {
     /** Sets the source of the members in answers about the cluster. */
     void describeMembers(Supplier<List<Answer.Member>> known) {
         members = known;
-    }
-
-    RoutePolls routePolls() {
-        return routePolls;
-    }
-
-    private void routesChanged() {
-        routePolls.routesChanged();
     }
 
     @Override
@@ -130,7 +122,7 @@ final class MetaStateMachine extends BaseStateMachine {
     /** Adds the time to a new entry on the leader. Refuses invalid entries, which would stop every member. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        byte[] stamped = MetaCodec.stamped(request.getMessage().getContent().asReadOnlyByteBuffer(), clockMillis());
+        byte[] stamped = replica.stamped(request.getMessage().getContent().asReadOnlyByteBuffer());
         TransactionContext transaction = TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
@@ -145,11 +137,6 @@ final class MetaStateMachine extends BaseStateMachine {
         return transaction;
     }
 
-    /** The time for a new entry, if this member leads. */
-    long clockMillis() {
-        return leadership.clockMillis(live.state().clockMillis());
-    }
-
     /** See {@link LiveState#clockMillis}. */
     OptionalLong stateMillis() {
         return live.clockMillis();
@@ -157,11 +144,7 @@ final class MetaStateMachine extends BaseStateMachine {
 
     /** See {@link StateChecksums#claimDue}. The clients and wills of dead nodes go first. */
     boolean claimChecksums() {
-        return checksums.claimDue(System.nanoTime(), live.state().hasRemainsOfNodes());
-    }
-
-    boolean isAnythingDue() {
-        return live.state().isAnythingDue(clockMillis());
+        return checksums.claimDue(host.nanos(), live.state().hasRemainsOfNodes());
     }
 
     @Override
@@ -308,76 +291,43 @@ final class MetaStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message request) {
-        MemberRequest ask = MemberRequest.CODEC.decode(request.getContent().asReadOnlyByteBuffer());
-        if (ask instanceof MemberRequest.RunQuery now) {
-            return answerAsync(now.query()).thenApply(answer -> RaftMembers.message(MetaCodec.ANSWER.encode(answer)));
-        }
+        return replica.read(request.getContent().asReadOnlyByteBuffer()).thenApply(RaftMembers::message);
+    }
+
+    @Override
+    public @Nullable MetaState state() {
+        return live.ifOpen();
+    }
+
+    @Override
+    public long leadingTerm() {
         DivisionInfo known = info;
-        // the library also answers on followers, but only the leader knows the progress of all nodes
-        if (known == null || !known.isLeader()) {
-            return CompletableFuture.failedFuture(new StateMachineException("this member does not lead"));
-        }
-        if (ask instanceof MemberRequest.ConfirmLeader) {
-            return CompletableFuture.completedFuture(RaftMembers.message(Codec.I64.encode(known.getCurrentTerm())));
-        }
-        if (ask instanceof MemberRequest.PollRoutes poll) {
-            return routePolls
-                    .poll(poll.query(), poll.waitMillis())
-                    .thenApply(delta -> RaftMembers.message(MetaCodec.ANSWER.encode(delta)));
-        }
-        MemberRequest.AwaitRoutes barrier = (MemberRequest.AwaitRoutes) ask;
-        return routePolls
-                .barrier(barrier.revision(), barrier.waitMillis())
-                .thenApply(reached -> RaftMembers.message(Codec.FLAG.encode(reached)));
+        return known != null && known.isLeader() ? known.getCurrentTerm() : -1;
     }
 
-    /** Like {@link #answer}, on another thread, because a query may read much data. */
-    CompletableFuture<Answer> answerAsync(Query query) {
-        if (query instanceof Query.FindRetained find && find.filter().hasWildcard()) {
-            return readers.search(() -> live.search(find));
-        }
-        // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
-        boolean isOfRetained = query instanceof Query.FindRetained || query instanceof Query.FindRetainedTopics;
-        return isOfRetained && live.hasNoRetained()
-                ? CompletableFuture.supplyAsync(() -> answer(query), Runnable::run)
-                : readers.answer(() -> answer(query));
-    }
-
-    /** Answers from the entries that this member has applied. */
-    Answer answer(Query query) {
+    @Override
+    public Answer complete(Query query, Answer ofState) {
         if (query.equals(StateChecksums.QUERY)) {
             return checksums.answer();
         }
-        Answer answer = live.ask(query);
-        return answer instanceof Answer.ClusterView view ? withMembers(view) : times.in(answer);
-    }
-
-    private Answer withMembers(Answer.ClusterView view) {
-        DivisionInfo known = info;
-        if (known == null) {
-            return view;
-        }
-        // time passes without new entries
-        long passedMillis = known.isLeader() ? clockMillis() - live.state().clockMillis() : 0;
-        List<Answer.Living> nodes = view.nodes().stream()
-                .map(living -> new Answer.Living(living.node(), living.silentMillis() + Math.max(0, passedMillis)))
-                .toList();
-        return new Answer.ClusterView(members.get(), nodes, view.duties());
+        return ofState instanceof Answer.ClusterView view
+                ? new Answer.ClusterView(members.get(), view.nodes(), view.duties())
+                : times.in(ofState);
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
-        leadership.changed(member.getPeerId().equals(leader));
+        replica.leaderChanged(member.getPeerId().equals(leader));
     }
 
     @Override
     public void notifyLeaderReady() {
-        leadership.ready();
+        replica.leaderReady();
     }
 
     @Override
     public void close() {
-        readers.close();
+        replica.close();
         checksums.close();
         getLifeCycle().checkStateAndClose(live::close);
     }

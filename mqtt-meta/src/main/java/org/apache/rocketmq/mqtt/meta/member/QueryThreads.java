@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
@@ -29,10 +29,9 @@ final class QueryThreads implements AutoCloseable {
     private final ExecutorService readers;
     private final ExecutorService searcher;
 
-    QueryThreads() {
-        this(
-                DaemonThreads.pool("mqtt-meta-reader", 2, MAX_WAITING),
-                DaemonThreads.pool("mqtt-meta-search", 1, MAX_WAITING));
+    QueryThreads(Host host) {
+
+        this(host.newPool("mqtt-meta-reader", 2, MAX_WAITING), host.newPool("mqtt-meta-search", 1, MAX_WAITING));
     }
 
     QueryThreads(ExecutorService readers, ExecutorService searcher) {

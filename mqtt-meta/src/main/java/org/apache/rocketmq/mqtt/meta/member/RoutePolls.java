@@ -6,7 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Answer.ClusterView;
@@ -25,7 +27,8 @@ final class RoutePolls {
     /** A node without a poll for this time is not connected to this member. */
     private static final long SILENT_NANOS = 3_000_000_000L;
 
-    private final LiveState state;
+    private final Host host;
+    private final Function<Query, Answer> state;
     private final Scheduler scheduler;
 
     // guarded by this
@@ -41,7 +44,8 @@ final class RoutePolls {
 
     private record Barrier(long revision, CompletableFuture<Boolean> reached) {}
 
-    RoutePolls(LiveState state, Scheduler scheduler) {
+    RoutePolls(Function<Query, Answer> state, Scheduler scheduler, Host host) {
+        this.host = host;
         this.state = state;
         this.scheduler = scheduler;
     }
@@ -51,7 +55,7 @@ final class RoutePolls {
         Poll poll = new Poll(query, new CompletableFuture<>());
         synchronized (this) {
             if (query.cursor() == null && query.since() >= 0) {
-                seen.put(query.node(), new Seen(query.since(), System.nanoTime()));
+                seen.put(query.node(), new Seen(query.since(), host.nanos()));
             }
             polls.add(poll);
         }
@@ -103,7 +107,7 @@ final class RoutePolls {
             return;
         }
         try {
-            RouteDelta delta = (RouteDelta) state.ask(poll.query());
+            RouteDelta delta = (RouteDelta) state.apply(poll.query());
             if (isDue.test(delta) || hasChanges(poll.query(), delta)) {
                 drop(poll);
                 poll.answer().complete(delta);
@@ -134,7 +138,7 @@ final class RoutePolls {
             return;
         }
         try {
-            List<Answer.Living> living = ((ClusterView) state.ask(new Query.Cluster())).nodes();
+            List<Answer.Living> living = ((ClusterView) state.apply(new Query.Cluster())).nodes();
             waiting.stream()
                     .filter(barrier -> haveRevision(living, barrier.revision()))
                     .forEach(barrier -> end(barrier, true));
@@ -147,7 +151,7 @@ final class RoutePolls {
     }
 
     private synchronized boolean haveRevision(List<Answer.Living> living, long revision) {
-        long now = System.nanoTime();
+        long now = host.nanos();
         seen.values().removeIf(node -> now - node.atNanos() > SILENT_NANOS);
         return living.stream()
                 .map(each -> seen.get(each.node().name()))

@@ -27,6 +27,7 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.util.FileUtils;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.state.MetaState;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ final class SnapshotStorage implements StateMachineStorage {
     /** A log of this size needs no minimum number of entries: 10,000 large messages would take 40 GB. */
     static final long LARGE_LOG_BYTES = 256 << 20;
 
+    private final Host host;
     private final long minEntries;
     private volatile boolean isAwaited;
     private volatile @Nullable Path directory;
@@ -67,7 +69,8 @@ final class SnapshotStorage implements StateMachineStorage {
     private long takenAtMillis;
 
     /** @param minEntries minimum number of entries between two snapshots */
-    SnapshotStorage(long minEntries) {
+    SnapshotStorage(long minEntries, Host host) {
+        this.host = host;
         this.minEntries = minEntries;
     }
 
@@ -218,7 +221,7 @@ final class SnapshotStorage implements StateMachineStorage {
         }
     }
 
-    private static Snapshot info(Path checkpoint) throws IOException {
+    private Snapshot info(Path checkpoint) throws IOException {
         try {
             return new Snapshot(
                     files(checkpoint).stream()
@@ -262,13 +265,13 @@ final class SnapshotStorage implements StateMachineStorage {
     }
 
     /** A snapshot that detects whether it is being sent to another member. Safe for any thread. */
-    private static final class Snapshot extends FileListSnapshotInfo {
+    private final class Snapshot extends FileListSnapshotInfo {
 
         /** The library reads the file list before each part. A member that needs longer for a part is not responding. */
         private static final long CHUNK_SECONDS = 30;
 
         private final long bytes;
-        private volatile long readNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(CHUNK_SECONDS);
+        private volatile long readNanos = host.nanos() - TimeUnit.SECONDS.toNanos(CHUNK_SECONDS);
 
         Snapshot(List<FileInfo> files, TermIndex at) {
             super(files, at);
@@ -277,13 +280,13 @@ final class SnapshotStorage implements StateMachineStorage {
 
         @Override
         public List<FileInfo> getFiles() {
-            readNanos = System.nanoTime();
+            readNanos = host.nanos();
             return super.getFiles();
         }
 
         /** Stays true for a while after the end, because the other member then asks for the entries that follow. */
         boolean isBeingSent() {
-            return System.nanoTime() - readNanos < TimeUnit.SECONDS.toNanos(CHUNK_SECONDS);
+            return host.nanos() - readNanos < TimeUnit.SECONDS.toNanos(CHUNK_SECONDS);
         }
 
         long bytes() {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
@@ -46,7 +47,8 @@ final class StateChecksums implements AutoCloseable {
     /** Limits the checksums of a large state to one percent of a core. */
     private static final int PAUSE_FACTOR = 100;
 
-    private final ThreadScheduler thread = new ThreadScheduler("mqtt-meta-checksum");
+    private final Host host;
+    private final ThreadScheduler thread;
     private final NavigableMap<Long, Long> byIndex = new ConcurrentSkipListMap<>();
 
     /** A member that is behind skips all requests but the last. */
@@ -54,8 +56,14 @@ final class StateChecksums implements AutoCloseable {
 
     private volatile Runnable listener = () -> {};
     private volatile boolean isReading;
-    private volatile long dueAt = System.nanoTime() + MIN_PAUSE_NANOS;
+    private volatile long dueAt;
     private volatile @Nullable String fault;
+
+    StateChecksums(Host host) {
+        this.host = host;
+        this.thread = host.newScheduler("mqtt-meta-checksum");
+        this.dueAt = host.nanos() + MIN_PAUSE_NANOS;
+    }
 
     static boolean isRequest(Entry entry) {
         return entry.commands().isEmpty() && entry.sender().equals(REQUEST.sender());
@@ -89,7 +97,7 @@ final class StateChecksums implements AutoCloseable {
             LOG.error("the tables cannot be read for a checksum", e);
             fault = String.valueOf(e.getMessage());
         } finally {
-            dueAt = System.nanoTime() + Math.max(MIN_PAUSE_NANOS, PAUSE_FACTOR * (cpuNanos() - began));
+            dueAt = host.nanos() + Math.max(MIN_PAUSE_NANOS, PAUSE_FACTOR * (cpuNanos() - began));
             isReading = false;
         }
     }

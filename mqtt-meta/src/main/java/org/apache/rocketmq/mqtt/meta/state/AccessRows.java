@@ -106,15 +106,14 @@ final class AccessRows {
         int nameAt = key(query.kind(), "").length;
         List<Row> found = new ArrayList<>();
         try (RangeScan scan = store.scan(Table.REMOVED, Keys.end(prefix))) {
-            scan.rows.seek(Arrays.compareUnsigned(prefix, after) > 0 ? prefix : after);
+            scan.seek(Arrays.compareUnsigned(prefix, after) > 0 ? prefix : after);
             int bytes = 0;
-            for (; scan.rows.isValid() && found.size() < query.most() && bytes < PAGE_BYTES; scan.rows.next()) {
-                byte[] key = scan.rows.key();
-                byte[] stored = scan.rows.value();
+            for (; scan.isValid() && found.size() < query.most() && bytes < PAGE_BYTES; scan.next()) {
+                byte[] key = scan.key();
+                byte[] stored = scan.value();
                 found.add(row(Keys.text(Arrays.copyOfRange(key, nameAt, key.length)), stored));
                 bytes += key.length + stored.length;
             }
-            TableStore.check(scan.rows);
         }
         return new Answer.AccessPage(found);
     }

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
 
 /**
  * Answers queries about clients, with a single read or the read of a range. Limits the rows of a page, so that a query
@@ -80,8 +79,7 @@ record ClientQueries(TableStore store) {
         byte[] prefix = Keys.join(owner, Keys.of(query.prefix()));
         List<Answer.Client> found = new ArrayList<>();
         String last = null;
-        try (RangeScan scan = store.scan(table, Keys.end(prefix))) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = store.scan(table, Keys.end(prefix))) {
             rows.seek(query.after() == null ? prefix : Keys.join(owner, Keys.after(Keys.of(query.after()))));
             for (int read = 0; rows.isValid() && Keys.startsWith(rows.key(), prefix); read++) {
                 if (found.size() == query.most() || read == MAX_ROWS) {
@@ -97,7 +95,6 @@ record ClientQueries(TableStore store) {
                 }
                 rows.next();
             }
-            TableStore.check(rows);
         }
         return new Answer.ClientPage(found, null);
     }

@@ -5,14 +5,13 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
 
 /**
- * All rows of a state after one log entry, while later entries are applied. Owns a snapshot of RocksDB until it or the
+ * All rows of a state after one log entry, while later entries are applied. Owns a snapshot of the tables until it or the
  * state is closed. For one thread at a time.
  */
 public final class FrozenState implements AutoCloseable {
@@ -20,20 +19,19 @@ public final class FrozenState implements AutoCloseable {
     /** The state cannot be closed while a page is read. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final TableStore store;
     private final long index;
     private final Predicate<Runnable> ifOpen;
-    private final Snapshot snapshot;
+    private final View snapshot;
 
     /** Where the next page begins; null at the end of a table. */
     private byte @Nullable [] next;
 
     /** @param ifOpen runs a call and returns true, unless the state is closed */
-    FrozenState(TableStore store, long index, Predicate<Runnable> ifOpen) {
-        this.store = store;
+    FrozenState(Storage storage, long index, Predicate<Runnable> ifOpen) {
+
         this.index = index;
         this.ifOpen = ifOpen;
-        this.snapshot = store.snapshot();
+        this.snapshot = storage.snapshot(false);
     }
 
     /** The index of the last applied entry. */
@@ -61,17 +59,15 @@ public final class FrozenState implements AutoCloseable {
 
     private void addPage(Table<?> table, MessageDigest digest) {
         byte[] name = Keys.of(table.name());
-        try (RangeScan scan = store.scanAt(table, snapshot)) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = snapshot.scan(table.name(), null)) {
             int bytes = 0;
-            for (rows.seek(next); rows.isValid() && bytes < PAGE_BYTES; rows.next()) {
+            for (rows.seek(Objects.requireNonNull(next)); rows.isValid() && bytes < PAGE_BYTES; rows.next()) {
                 for (byte[] part : List.of(name, rows.key(), content(table, rows.value()))) {
                     digest.update(Keys.of(part.length));
                     digest.update(part);
                     bytes += part.length;
                 }
             }
-            TableStore.check(rows);
             next = rows.isValid() ? rows.key() : null;
         }
     }
@@ -94,6 +90,6 @@ public final class FrozenState implements AutoCloseable {
 
     @Override
     public void close() {
-        boolean unused = ifOpen.test(() -> store.release(snapshot));
+        boolean unused = ifOpen.test(snapshot::close);
     }
 }

@@ -33,7 +33,9 @@ public final class MetaState implements AutoCloseable {
     /** A node that lacks more route changes receives a snapshot. Must be the same on all members. */
     private static final int KEPT_CHANGES = 200_000;
 
+    private final Storage storage;
     private final TableStore store;
+    private final EarliestTimes earliest = new EarliestTimes();
     private final RecentChanges changes;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -45,20 +47,26 @@ public final class MetaState implements AutoCloseable {
     private volatile IntConsumer formatListener = format -> {};
 
     /** @param keptChanges number of kept route changes */
-    MetaState(Path directory, int keptChanges) {
-        this.store = new TableStore(directory);
+    MetaState(Storage storage, int keptChanges) {
+        this.storage = storage;
+        this.store = new TableStore(storage);
         this.changes = new RecentChanges(keptChanges);
         try {
             head = StateTransaction.head(store);
         } catch (RuntimeException e) {
-            store.close();
+            storage.close();
             throw e;
         }
     }
 
     /** Opens the state in a directory, or creates an empty one. */
     public static MetaState open(Path directory) {
-        return new MetaState(directory, KEPT_CHANGES);
+        return open(new RocksStorage(directory));
+    }
+
+    /** The state owns the storage from now on. */
+    public static MetaState open(Storage storage) {
+        return new MetaState(storage, KEPT_CHANGES);
     }
 
     /** Applies a log entry. If it was applied before, nothing changes and the reply is empty, as no caller waits. */
@@ -67,7 +75,8 @@ public final class MetaState implements AutoCloseable {
             if (index <= head.index) {
                 return new Reply(head.revision, List.of());
             }
-            try (StateTransaction transaction = new StateTransaction(store, head, term, index, entry.nowMillis())) {
+            try (StateTransaction transaction =
+                    new StateTransaction(storage, earliest, head, term, index, entry.nowMillis())) {
                 Reply reply = new EntryApplier(transaction, changes).apply(entry);
                 if (transaction.head.format > head.format) {
                     formatListener.accept(transaction.head.format);
@@ -85,7 +94,7 @@ public final class MetaState implements AutoCloseable {
     public void advance(long term, long index) {
         whileOpen(() -> {
             if (index > head.index) {
-                try (StateTransaction transaction = new StateTransaction(store, head, term, index, 0)) {
+                try (StateTransaction transaction = new StateTransaction(storage, earliest, head, term, index, 0)) {
                     head = transaction.commit();
                 }
             }
@@ -124,7 +133,7 @@ public final class MetaState implements AutoCloseable {
 
     /** Like {@link #query}, in steps. The caller closes the search. */
     public WildcardSearch search(Query.FindRetained query) {
-        return whileOpen(() -> new WildcardSearch(store, query, head, this::ifOpen));
+        return whileOpen(() -> new WildcardSearch(storage, query, head, this::ifOpen));
     }
 
     /**
@@ -152,26 +161,25 @@ public final class MetaState implements AutoCloseable {
     }
 
     private boolean isDue(byte[] kind, long nowMillis) {
-        long earliest = store.earliest.of(kind);
-        if (earliest > nowMillis) {
+        long first = earliest.of(kind);
+        if (first > nowMillis) {
             return false;
         }
         try (RangeScan scan = store.scan(Table.REMOVED, Keys.end(Keys.join(kind, Keys.of(nowMillis))))) {
-            scan.rows.seek(Keys.join(kind, Keys.of(earliest)));
-            TableStore.check(scan.rows);
-            return scan.rows.isValid();
+            scan.seek(Keys.join(kind, Keys.of(first)));
+            return scan.isValid();
         }
     }
 
     private long firstTime(byte[] kind) {
-        byte[] from = Keys.join(kind, Keys.of(store.earliest.of(kind)));
+        byte[] from = Keys.join(kind, Keys.of(earliest.of(kind)));
         SortedMap<byte[], byte[]> first = store.rows(Table.REMOVED, from, kind, 1);
         return first.isEmpty() ? Long.MAX_VALUE : Keys.number(first.firstKey(), kind.length);
     }
 
     /** Keeps the present rows for a checksum. Takes no time; for the thread that applies entries. */
     public FrozenState freeze() {
-        return whileOpen(() -> new FrozenState(store, head.index, this::ifOpen));
+        return whileOpen(() -> new FrozenState(storage, head.index, this::ifOpen));
     }
 
     private boolean ifOpen(Runnable call) {
@@ -189,7 +197,7 @@ public final class MetaState implements AutoCloseable {
     /** Copies the state between two entries to a new directory of the same file system, mostly with links. */
     public void checkpoint(Path newDirectory) {
         whileOpen(() -> {
-            store.checkpoint(newDirectory);
+            storage.checkpoint(newDirectory);
             return true;
         });
     }
@@ -197,7 +205,7 @@ public final class MetaState implements AutoCloseable {
     /** Writes all applied entries to disk, so that they survive a power failure and the log can be deleted. */
     public void flush() {
         whileOpen(() -> {
-            store.flush();
+            storage.flush();
             return true;
         });
     }
@@ -232,7 +240,7 @@ public final class MetaState implements AutoCloseable {
         try {
             if (!isClosed) {
                 isClosed = true;
-                store.close();
+                storage.close();
             }
         } finally {
             lifetime.writeLock().unlock();

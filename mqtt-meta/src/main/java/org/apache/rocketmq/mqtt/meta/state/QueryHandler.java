@@ -21,7 +21,6 @@ import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.RouteRow;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
 
 /** Answers one query from the committed tables. Safe for any thread. */
 record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
@@ -137,12 +136,10 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
     /** Reads a page of all routes. Routes can change between pages, so the reader must then apply the changes. */
     private Answer snapshot(Query.RouteChanges query, long revision, byte[] from) {
         List<RouteRow> found = new ArrayList<>();
-        try (RangeScan scan = store.scan(Table.ROUTES, null)) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = store.scan(Table.ROUTES, null)) {
             for (rows.seek(from); found.size() < query.maxRows() && rows.isValid(); rows.next()) {
                 found.add(Keys.route(rows.key()));
             }
-            TableStore.check(rows);
         }
         // if the table ends with this page, the next one is empty
         boolean isLast = found.size() < query.maxRows();
@@ -218,8 +215,7 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
         }
         byte[] prefix = Keys.dueOf(query.node(), true);
         long bytes = 0;
-        try (RangeScan scan = store.scan(Table.DUE_OF, Keys.end(prefix))) {
-            RocksIterator byNodeKeys = scan.rows;
+        try (RangeScan byNodeKeys = store.scan(Table.DUE_OF, Keys.end(prefix))) {
             byNodeKeys.seek(Keys.join(prefix, Keys.of(query.afterEpoch() + 1)));
             for (; byNodeKeys.isValid(); byNodeKeys.next()) {
                 DueWillRow row = store.get(Table.DUE, Keys.of(Keys.number(byNodeKeys.key(), prefix.length)));
@@ -236,7 +232,6 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
                 }
                 bytes += will.will().message(will.claim().client()).weight();
             }
-            TableStore.check(byNodeKeys);
         }
         return new Answer.WillPage(found, true, untried);
     }

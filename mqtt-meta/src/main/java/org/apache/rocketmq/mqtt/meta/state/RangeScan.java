@@ -1,39 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
+/** An iterator over the rows of a table, in the order of their keys. Has no position at first. For one thread. */
+public interface RangeScan extends AutoCloseable {
 
-/**
- * An iterator that ends before a key. Without that bound, RocksDB passes all deleted keys up to the next row, one by
- * one. Owns the native objects, for one thread.
- */
-final class RangeScan implements AutoCloseable {
+    /** Moves to the first row from a key on. */
+    void seek(byte[] key);
 
-    private final @Nullable Slice bound;
-    private final ReadOptions options = new ReadOptions();
+    void next();
 
-    /** Has no position at first. Call {@link TableStore#check} at its end. */
-    final RocksIterator rows;
+    /** False at the end of the range. Fails with category FATAL if the rows cannot be read. */
+    boolean isValid();
 
-    /** @param end first key after the range; null for the end of the table */
-    RangeScan(byte @Nullable [] end, Function<ReadOptions, RocksIterator> open) {
-        bound = end == null ? null : new Slice(end);
-        if (bound != null) {
-            options.setIterateUpperBound(bound);
-        }
-        rows = open.apply(options);
-    }
+    byte[] key();
+
+    byte[] value();
 
     @Override
-    public void close() {
-        rows.close();
-        options.close();
-        if (bound != null) {
-            bound.close();
-        }
-    }
+    void close();
 }

@@ -6,8 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
 
 /**
  * Reads the topics that may match a filter, in order, from lists of the {@link RetainedIndex} or from the table. Each
@@ -18,7 +16,6 @@ import org.rocksdb.Snapshot;
 final class RetainedCandidates implements AutoCloseable {
 
     private final TableStore store;
-    private final Snapshot snapshot;
     private final boolean isIndexed;
     private final List<byte[]> lists;
     private final byte[] prefix;
@@ -32,9 +29,8 @@ final class RetainedCandidates implements AutoCloseable {
      * @param lists key prefixes in the index; none to read the table
      * @param prefix of all topics that can match
      */
-    RetainedCandidates(TableStore store, Snapshot snapshot, List<byte[]> lists, byte[] prefix) {
+    RetainedCandidates(TableStore store, List<byte[]> lists, byte[] prefix) {
         this.store = store;
-        this.snapshot = snapshot;
         this.isIndexed = !lists.isEmpty();
         this.lists = isIndexed ? lists : List.of(Table.NONE);
         this.prefix = prefix;
@@ -48,21 +44,19 @@ final class RetainedCandidates implements AutoCloseable {
     byte @Nullable [] ceiling(byte[] from) {
         byte[] list = lists.get(current);
         byte[] key = Keys.join(list, from);
-        RocksIterator rows;
+        RangeScan rows;
         if (current == scans.size()) {
-            scans.add(store.scan(
-                    isIndexed ? Table.REMOVED : Table.RETAINED, Keys.end(Keys.join(list, prefix)), snapshot));
-            rows = scans.get(current).rows;
+            scans.add(store.scan(isIndexed ? Table.REMOVED : Table.RETAINED, Keys.end(Keys.join(list, prefix))));
+            rows = scans.get(current);
             rows.seek(key);
         } else {
-            rows = scans.get(current).rows;
+            rows = scans.get(current);
             rows.next(); // much cheaper than a seek, and often enough
             if (rows.isValid() && Arrays.compareUnsigned(rows.key(), key) < 0) {
                 rows.seek(key);
             }
         }
         if (!rows.isValid()) {
-            TableStore.check(rows);
             return null;
         }
         byte[] found = rows.key();
@@ -77,9 +71,9 @@ final class RetainedCandidates implements AutoCloseable {
     RetainedRow row(byte[] topic) {
         return isIndexed
                 ? Objects.requireNonNull(
-                        store.getAt(Table.RETAINED, topic, snapshot),
+                        store.get(Table.RETAINED, topic),
                         () -> "an indexed retained message is not there: " + Keys.text(topic))
-                : Table.RETAINED.rows().decode(scans.get(current).rows.value());
+                : Table.RETAINED.rows().decode(scans.get(current).value());
     }
 
     @Override

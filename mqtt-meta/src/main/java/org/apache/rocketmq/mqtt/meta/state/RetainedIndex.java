@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.rocksdb.RocksIterator;
 
 /**
  * Changes the index of retained topics in a transaction. The index has a sorted list of topics for each text at each
@@ -90,8 +89,7 @@ record RetainedIndex(StateTransaction transaction) {
         }
         List<byte[]> topics = new ArrayList<>();
         byte[] next;
-        try (RangeScan scan = transaction.scan(Table.RETAINED)) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = transaction.scan(Table.RETAINED)) {
             rows.seek(progress == null ? Table.NONE : progress);
             for (long bytes = 0;
                     rows.isValid() && topics.size() < TOPICS_PER_STEP && bytes < BYTES_PER_STEP;
@@ -100,7 +98,6 @@ record RetainedIndex(StateTransaction transaction) {
                 // not the size of the row, which depends on the release that wrote it
                 bytes += Table.RETAINED.rows().decode(rows.value()).payload().size();
             }
-            TableStore.check(rows);
             next = rows.isValid() ? rows.key() : COMPLETE;
         }
         topics.forEach(this::add);

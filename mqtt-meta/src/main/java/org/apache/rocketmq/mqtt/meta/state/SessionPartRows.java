@@ -10,7 +10,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
 import org.apache.rocketmq.mqtt.meta.command.Query;
-import org.rocksdb.RocksIterator;
 
 /**
  * Changes the {@link SessionParts} of large sessions in a transaction. Their keys have a number in place of the client
@@ -76,8 +75,7 @@ record SessionPartRows(StateTransaction transaction, RouteRows routes) {
         byte[] prefix = key(query.parts(), "");
         List<Payload> found = new ArrayList<>();
         int bytes = 0;
-        try (RangeScan scan = store.scan(Table.SESSIONS, Keys.end(prefix))) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = store.scan(Table.SESSIONS, Keys.end(prefix))) {
             for (rows.seek(key(query.parts(), query.from())); rows.isValid(); rows.next()) {
                 if (bytes >= PAGE_BYTES) {
                     byte[] next = rows.key();
@@ -87,7 +85,6 @@ record SessionPartRows(StateTransaction transaction, RouteRows routes) {
                 found.add(Payload.of(row));
                 bytes += row.length;
             }
-            TableStore.check(rows);
         }
         return new Answer.PartPage(found, null);
     }

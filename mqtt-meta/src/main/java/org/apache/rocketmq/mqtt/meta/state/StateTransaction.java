@@ -6,8 +6,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.WriteBatchWithIndex;
 
 /**
  * The changes that one log entry makes to the tables. Reads include the changes of the transaction, and {@link #commit}
@@ -18,7 +16,8 @@ final class StateTransaction implements AutoCloseable {
     private static final byte[] HEAD_KEY = {};
 
     private final TableStore store;
-    private final WriteBatchWithIndex changes = new WriteBatchWithIndex(true);
+    private final Storage.Batch changes;
+    private final EarliestTimes earliest;
 
     /** Whether waiting polls for route changes may have a new answer. */
     boolean affectsPolls;
@@ -32,8 +31,11 @@ final class StateTransaction implements AutoCloseable {
     final long nowMillis;
 
     /** @param before current header of the state, which is not changed */
-    StateTransaction(TableStore store, StateHeader before, long term, long index, long nowMillis) {
-        this.store = store;
+    StateTransaction(
+            Storage storage, EarliestTimes earliest, StateHeader before, long term, long index, long nowMillis) {
+        this.changes = storage.newBatch();
+        this.store = new TableStore(changes);
+        this.earliest = earliest;
         this.head = before.copy();
         head.term = term;
         head.index = index;
@@ -45,13 +47,12 @@ final class StateTransaction implements AutoCloseable {
         byte[] row = store.get(Table.HEAD, HEAD_KEY);
         StateHeader head = row == null ? new StateHeader() : StateHeader.read(row);
         try (RangeScan scan = store.scan(Table.DUE_OF, null)) {
-            for (scan.rows.seekToFirst(); scan.rows.isValid(); scan.rows.next()) {
-                String node = Keys.nodeToTell(scan.rows.key());
+            for (scan.seek(Table.NONE); scan.isValid(); scan.next()) {
+                String node = Keys.nodeToTell(scan.key());
                 if (node != null) {
                     head.willsToTell.merge(node, 1, Integer::sum);
                 }
             }
-            TableStore.check(scan.rows);
         }
         return head;
     }
@@ -62,7 +63,7 @@ final class StateTransaction implements AutoCloseable {
     }
 
     <R> @Nullable R get(Table<R> table, byte[] key) {
-        return store.get(table, key, changes);
+        return store.get(table, key);
     }
 
     boolean has(Table<?> table, byte[] key) {
@@ -70,13 +71,12 @@ final class StateTransaction implements AutoCloseable {
     }
 
     <R> void put(Table<R> table, byte[] key, R row) {
-        store.earliest.added(table, key);
-        TableStore.run(
-                "put", () -> changes.put(store.family(table), key, table.rows().encode(row)));
+        earliest.added(table, key);
+        changes.put(table.name(), key, table.rows().encode(row));
     }
 
     void delete(Table<?> table, byte[] key) {
-        TableStore.run("delete", () -> changes.delete(store.family(table), key));
+        changes.delete(table.name(), key);
     }
 
     /** Returns a copy of the first rows with a key prefix. */
@@ -86,36 +86,32 @@ final class StateTransaction implements AutoCloseable {
 
     /** Returns a copy of the first rows from a key on, as long as they have the prefix. */
     <R> SortedMap<byte[], R> rows(Table<R> table, byte[] from, byte[] prefix, int most) {
-        try (RangeScan scan = store.scan(table, Keys.end(prefix), changes)) {
-            return TableStore.read(scan.rows, table, from, prefix, most);
-        }
+        return store.rows(table, from, prefix, most);
     }
 
     /** The transaction must not be changed until the scan is closed. */
     RangeScan scan(Table<?> table) {
-        return store.scan(table, null, changes);
+        return store.scan(table, null);
     }
 
     /** The first key of a range; null if it is empty. */
     byte @Nullable [] firstKey(Table<?> table, byte[] from, byte[] end) {
-        try (RangeScan scan = store.scan(table, end, changes)) {
-            scan.rows.seek(from);
-            TableStore.check(scan.rows);
+        try (RangeScan scan = store.scan(table, end)) {
+            scan.seek(from);
             // the bound does not apply to the changes of the transaction
-            return scan.rows.isValid() && Arrays.compareUnsigned(scan.rows.key(), end) < 0 ? scan.rows.key() : null;
+            return scan.isValid() && Arrays.compareUnsigned(scan.key(), end) < 0 ? scan.key() : null;
         }
     }
 
     /** Keys of a kind with a time up to {@code last}. The caller deletes them. */
     List<byte[]> takeTimed(byte[] kind, long last, int most) {
-        long from = store.earliest.of(kind);
+        long from = earliest.of(kind);
         List<byte[]> taken = new ArrayList<>();
         if (from > last) {
             return taken;
         }
         long next = Long.MAX_VALUE;
-        try (RangeScan scan = store.scan(kind.length == 0 ? Table.IDLE : Table.REMOVED, Keys.end(kind), changes)) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = store.scan(kind.length == 0 ? Table.IDLE : Table.REMOVED, Keys.end(kind))) {
             rows.seek(Keys.join(kind, Keys.of(from)));
             for (; rows.isValid() && Keys.startsWith(rows.key(), kind); rows.next()) {
                 long time = Keys.number(rows.key(), kind.length);
@@ -125,16 +121,15 @@ final class StateTransaction implements AutoCloseable {
                 }
                 taken.add(rows.key());
             }
-            TableStore.check(rows);
         }
-        store.earliest.found(kind, next);
+        earliest.found(kind, next);
         return taken;
     }
 
     /** @return the new header of the state */
     StateHeader commit() {
         put(Table.HEAD, HEAD_KEY, head.bytes());
-        store.write(changes);
+        changes.commit();
         return head;
     }
 

@@ -13,7 +13,6 @@ import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Row;
 import org.apache.rocketmq.mqtt.meta.state.TimetableKeys.Totals;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
 
 /** Reads a timetable from the committed tables. Safe for any thread. */
 record TimetableQueries(TableStore store, TimetableKeys keys) {
@@ -42,8 +41,7 @@ record TimetableQueries(TableStore store, TimetableKeys keys) {
         long inPage = 0;
         long examined = 0;
         String next = null;
-        try (RangeScan scan = store.scan(Table.REMOVED, end)) {
-            RocksIterator rows = scan.rows;
+        try (RangeScan rows = store.scan(Table.REMOVED, end)) {
             for (rows.seek(from); next == null && rows.isValid(); rows.next()) {
                 Row row = row(Keys.text(rows.value())); // null if it was removed after the scan began
                 examined += row == null ? 1 : row.entry().units();
@@ -55,7 +53,6 @@ record TimetableQueries(TableStore store, TimetableKeys keys) {
                     next = HexFormat.of().formatHex(rows.key(), prefix.length, end.length + Long.BYTES);
                 }
             }
-            TableStore.check(rows);
             return new Answer.TimedPage(new Page(found, rows.isValid() ? next : null, totals.entries()));
         }
     }

@@ -11,24 +11,22 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Snapshot;
 
 /**
  * Finds one page of retained messages for a filter with wildcards, in steps of limited work. All steps read the same
  * state, because the revision of a page promises that no older message is missing.
  *
- * <p>Owns a snapshot of RocksDB until it or the state is closed. For one thread at a time.
+ * <p>Owns a snapshot of the tables until it or the state is closed. For one thread at a time.
  */
 public final class WildcardSearch implements AutoCloseable {
 
-    private final TableStore store;
     private final Query.FindRetained query;
     private final StateHeader head;
     private final Predicate<Runnable> ifOpen;
     private final RetainedScan filter;
     private final byte[] prefix;
     private final List<byte[]> lists;
-    private final Snapshot snapshot;
+    private final View snapshot;
 
     /** No match before this key is left. */
     private byte[] from;
@@ -36,8 +34,8 @@ public final class WildcardSearch implements AutoCloseable {
     private @Nullable Answer answer;
 
     /** @param ifOpen runs a call and returns true, unless the state is closed */
-    WildcardSearch(TableStore store, Query.FindRetained query, StateHeader head, Predicate<Runnable> ifOpen) {
-        this.store = store;
+    WildcardSearch(Storage storage, Query.FindRetained query, StateHeader head, Predicate<Runnable> ifOpen) {
+
         this.query = query;
         this.head = head;
         this.ifOpen = ifOpen;
@@ -46,8 +44,9 @@ public final class WildcardSearch implements AutoCloseable {
         this.from = query.after() == null
                 ? prefix
                 : Keys.after(Keys.of(query.after().value()));
-        this.lists = RetainedIndex.isComplete(store) ? RetainedIndex.listsFor(query.filter()) : List.of();
-        this.snapshot = store.snapshot(); // last, so that it contains the header's entry and the complete index
+        this.lists =
+                RetainedIndex.isComplete(new TableStore(storage)) ? RetainedIndex.listsFor(query.filter()) : List.of();
+        this.snapshot = storage.snapshot(true); // last, so that it contains the header's entry and the complete index
     }
 
     /**
@@ -58,7 +57,7 @@ public final class WildcardSearch implements AutoCloseable {
      */
     public @Nullable Answer step(int maxMisses) {
         boolean isOpen = ifOpen.test(() -> {
-            try (RetainedCandidates candidates = new RetainedCandidates(store, snapshot, lists, prefix)) {
+            try (RetainedCandidates candidates = new RetainedCandidates(new TableStore(snapshot), lists, prefix)) {
                 answer = read(candidates, maxMisses);
             }
         });
@@ -99,6 +98,6 @@ public final class WildcardSearch implements AutoCloseable {
 
     @Override
     public void close() {
-        boolean unused = ifOpen.test(() -> store.release(snapshot));
+        boolean unused = ifOpen.test(snapshot::close);
     }
 }

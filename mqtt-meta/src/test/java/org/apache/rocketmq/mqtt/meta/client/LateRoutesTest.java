@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -80,7 +81,7 @@ final class LateRoutesTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory).with(TIMING));
+        member = new MetaMember(MetaSettings.alone(directory).with(TIMING), Host.system());
         member.start(PATIENCE);
         quick = join("quick", new Link());
         slow = join("slow", slowLink);
@@ -89,7 +90,8 @@ final class LateRoutesTest {
     }
 
     private Metadata join(String name, Link link) throws IOException, InterruptedException {
-        Metadata node = new Metadata(null, link, name, name + ".invalid:1", TIMING, new CountingMeters(), scheduler);
+        Metadata node = new Metadata(
+                null, link, name, name + ".invalid:1", TIMING, new CountingMeters(), scheduler, Host.system());
         node.start(PATIENCE);
         return node;
     }
@@ -143,10 +145,17 @@ final class LateRoutesTest {
     void newRunTrustsItsRoutesOnlyWhenItHasThoseFromBeforeItsJoin() {
         slowLink.open.complete(null);
         done(quick.routes().add(FILTER));
-        try (MetaClient client =
-                        new MetaClient(new Link(), "new", PATIENCE, fault -> {}, new CountingMeters(), scheduler);
+        try (MetaClient client = new MetaClient(
+                        new Link(), "new", PATIENCE, fault -> {}, new CountingMeters(), scheduler, Host.system());
                 NodeLease lease = new NodeLease(
-                        client, "new", "new:1", TIMING.nodeLease().toMillis(), scheduler, () -> {}, () -> {})) {
+                        client,
+                        "new",
+                        "new:1",
+                        TIMING.nodeLease().toMillis(),
+                        scheduler,
+                        () -> {},
+                        () -> {},
+                        Host.system())) {
             long revision = done(lease.join("")).revision();
 
             lease.setRouteRevision(revision - 1);

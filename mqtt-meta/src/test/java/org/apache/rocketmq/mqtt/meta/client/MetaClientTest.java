@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -34,7 +35,7 @@ final class MetaClientTest {
     private final HeldTransport log = new HeldTransport();
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final MetaClient client =
-            new MetaClient(log, "sender-1", MetaClient.PATIENCE, failures::add, meters, scheduler);
+            new MetaClient(log, "sender-1", MetaClient.PATIENCE, failures::add, meters, scheduler, Host.system());
 
     @AfterEach
     void close() {
@@ -155,8 +156,8 @@ final class MetaClientTest {
 
     @Test
     void failsACommandInTimeButRepeatsItsEntry() {
-        try (MetaClient hasty =
-                new MetaClient(log, "sender-2", Duration.ofSeconds(3), failures::add, meters, scheduler)) {
+        try (MetaClient hasty = new MetaClient(
+                log, "sender-2", Duration.ofSeconds(3), failures::add, meters, scheduler, Host.system())) {
             CompletionStage<Outcome> late = hasty.send(bookmark(1));
             log.awaitEntries(1);
 

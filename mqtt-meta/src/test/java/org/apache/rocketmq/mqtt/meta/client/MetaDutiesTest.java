@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Duties.Duty;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
@@ -32,9 +33,10 @@ final class MetaDutiesTest {
 
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final FailingTransport log = new FailingTransport();
-    private final MetaClient client =
-            new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, new CountingMeters(), scheduler);
-    private final NodeLease lease = new NodeLease(client, "n", "n:1", LEASE_MILLIS, scheduler, () -> {}, () -> {});
+    private final MetaClient client = new MetaClient(
+            log, "sender", MetaClient.PATIENCE, fault -> {}, new CountingMeters(), scheduler, Host.system());
+    private final NodeLease lease =
+            new NodeLease(client, "n", "n:1", LEASE_MILLIS, scheduler, () -> {}, () -> {}, Host.system());
     private final MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
 
     @AfterEach

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -39,9 +40,10 @@ final class MetaRouteTableTest {
     private final HeldTransport log = new HeldTransport();
     private final CountingMeters meters = new CountingMeters();
     private final MetaClient client =
-            new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, meters, scheduler);
-    private final RouteReplica replica = new RouteReplica("n");
-    private final NodeLease lease = new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {});
+            new MetaClient(log, "sender", MetaClient.PATIENCE, fault -> {}, meters, scheduler, Host.system());
+    private final RouteReplica replica = new RouteReplica("n", Host.system());
+    private final NodeLease lease =
+            new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
     private final MetaOperations meta = operations();
     private final MetaRouteTable routes = new MetaRouteTable(meta, replica, lease, "n", 0, scheduler);
     private final MetaRouteTable withGrace = new MetaRouteTable(meta, replica, lease, "n", 5_000, scheduler);
@@ -49,8 +51,10 @@ final class MetaRouteTableTest {
     private MetaOperations operations() {
 
         MetaNodes nodes = new MetaNodes("n", lease, new MetaDuties(client, lease, "n", scheduler));
-        RoutePoller poller = new RoutePoller(log, replica, lease, nodes, () -> {}, fault -> {}, scheduler);
-        return new MetaOperations(client, poller, new RouteBarrier(log, 60_000, meters, scheduler), meters);
+        RoutePoller poller =
+                new RoutePoller(log, replica, lease, nodes, () -> {}, fault -> {}, scheduler, Host.system());
+        return new MetaOperations(
+                client, poller, new RouteBarrier(log, 60_000, meters, scheduler), meters, Host.system());
     }
 
     @AfterEach

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.internal.WillBacklog;
@@ -59,10 +60,17 @@ final class NodeLeaseTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory).with(TIMING));
+        member = new MetaMember(MetaSettings.alone(directory).with(TIMING), Host.system());
         member.start(Duration.ofSeconds(20));
         node = new Metadata(
-                null, new LocalTransport(member), "node-1", "node-1:1", TIMING, new CountingMeters(), scheduler);
+                null,
+                new LocalTransport(member),
+                "node-1",
+                "node-1:1",
+                TIMING,
+                new CountingMeters(),
+                scheduler,
+                Host.system());
         node.start(Duration.ofSeconds(20));
     }
 
@@ -111,7 +119,14 @@ final class NodeLeaseTest {
         node.close();
 
         node = new Metadata(
-                null, new LocalTransport(member), "node-1", "node-1:1", TIMING, new CountingMeters(), scheduler);
+                null,
+                new LocalTransport(member),
+                "node-1",
+                "node-1:1",
+                TIMING,
+                new CountingMeters(),
+                scheduler,
+                Host.system());
         node.start(Duration.ofSeconds(20));
 
         assertThat(done(node.counts()).claims()).isZero();

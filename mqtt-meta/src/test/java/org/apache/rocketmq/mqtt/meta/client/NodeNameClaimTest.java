@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -40,7 +41,7 @@ final class NodeNameClaimTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory).with(TIMING));
+        member = new MetaMember(MetaSettings.alone(directory).with(TIMING), Host.system());
         member.start(PATIENCE);
     }
 
@@ -95,8 +96,8 @@ final class NodeNameClaimTest {
     }
 
     private Metadata process(String address) {
-        Metadata process =
-                new Metadata(null, new LocalTransport(member), "n", address, TIMING, new CountingMeters(), scheduler);
+        Metadata process = new Metadata(
+                null, new LocalTransport(member), "n", address, TIMING, new CountingMeters(), scheduler, Host.system());
         processes.add(process);
         return process;
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -66,7 +67,7 @@ final class NodesAndDutiesTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory).with(TIMING));
+        member = new MetaMember(MetaSettings.alone(directory).with(TIMING), Host.system());
         member.start(Duration.ofSeconds(20));
     }
 
@@ -286,7 +287,14 @@ final class NodesAndDutiesTest {
         ThreadScheduler scheduler = new ThreadScheduler("test-" + name);
         schedulers.add(scheduler);
         Metadata node = new Metadata(
-                null, new LocalTransport(member), name, name + ":7001", TIMING, new CountingMeters(), scheduler);
+                null,
+                new LocalTransport(member),
+                name,
+                name + ":7001",
+                TIMING,
+                new CountingMeters(),
+                scheduler,
+                Host.system());
         nodes.put(name, node);
         node.start(Duration.ofSeconds(20));
         return node;

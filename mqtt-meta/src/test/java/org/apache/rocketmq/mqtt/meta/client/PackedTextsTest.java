@@ -8,11 +8,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.topic.SipHash;
 import org.junit.jupiter.api.Test;
 
 final class PackedTextsTest {
 
-    private final PackedTexts texts = new PackedTexts();
+    private final PackedTexts texts = new PackedTexts(new SipHash(1, 2));
 
     private static List<String> all(PackedTexts texts) {
         List<String> all = new ArrayList<>();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -47,11 +48,12 @@ final class RoutePollerTest {
             }
         };
         Duration patience = Duration.ofSeconds(20);
-        RouteReplica replica = new RouteReplica("n");
+        RouteReplica replica = new RouteReplica("n", Host.system());
         try (ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
-                MetaClient client =
-                        new MetaClient(transport, "n", patience, fault -> {}, new CountingMeters(), scheduler);
-                NodeLease lease = new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {});
+                MetaClient client = new MetaClient(
+                        transport, "n", patience, fault -> {}, new CountingMeters(), scheduler, Host.system());
+                NodeLease lease =
+                        new NodeLease(client, "n", "n:1", 60_000, scheduler, () -> {}, () -> {}, Host.system());
                 MetaDuties duties = new MetaDuties(client, lease, "n", scheduler);
                 RoutePoller poller = new RoutePoller(
                         transport,
@@ -60,7 +62,8 @@ final class RoutePollerTest {
                         new MetaNodes("n", lease, duties),
                         () -> {},
                         fault -> {},
-                        scheduler)) {
+                        scheduler,
+                        Host.system())) {
             poller.load(patience);
             assertThat(asked).containsExactly("since -1", "since 7", "next page");
             assertThat(List.of(first, changed, last)).allMatch(row -> replica.hasPeer(new ClientId(row.key())));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 final class RouteReplicaTest {
 
-    private final RouteReplica replica = new RouteReplica("self");
+    private final RouteReplica replica = new RouteReplica("self", Host.system());
     private final List<String> events = new ArrayList<>();
 
     @Test

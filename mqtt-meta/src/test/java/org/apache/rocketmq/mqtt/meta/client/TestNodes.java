@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -31,7 +32,7 @@ final class TestNodes implements AutoCloseable {
     private final Map<String, Running> running = new HashMap<>();
 
     TestNodes(Path directory) throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory).with(TIMING));
+        member = new MetaMember(MetaSettings.alone(directory).with(TIMING), Host.system());
         member.start(PATIENCE);
     }
 
@@ -44,7 +45,8 @@ final class TestNodes implements AutoCloseable {
                 name + ".invalid:7001",
                 TIMING,
                 new CountingMeters(),
-                scheduler);
+                scheduler,
+                Host.system());
         running.put(name, new Running(node, scheduler));
         node.start(PATIENCE);
         return node;

@@ -21,6 +21,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.member.GroupAdminClient.GroupInfo;
@@ -32,7 +33,8 @@ final class CommitReportsTest {
 
     private static final String WRITER_BEGINS = "SegmentedRaftLogWorker.runWorker";
 
-    private final GroupAdminClient admin = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30));
+    private final GroupAdminClient admin =
+            new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
 
     /** Each start of a single member begins a term with one entry. That of the second start waits for the disk. */
     @Test
@@ -40,14 +42,14 @@ final class CommitReportsTest {
         String self = Cluster.freeAddresses(1).get(0);
         MetaSettings settings = new MetaSettings(self, List.of(self), directory, MetaSettings.Timing.DEFAULT, null);
         long stored;
-        try (MetaMember member = new MetaMember(settings)) {
+        try (MetaMember member = new MetaMember(settings, Host.system())) {
             member.start(Duration.ofSeconds(30));
             stored = admin.ask(self).orElseThrow().lastIndex();
         }
         CompletableFuture<Boolean> disk = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
         CodeInjectionForTesting.put(
                 WRITER_BEGINS, (id, other, unused) -> RaftMembers.peerId(self).equals(id) && disk.join());
-        try (MetaMember member = new MetaMember(settings)) {
+        try (MetaMember member = new MetaMember(settings, Host.system())) {
             member.begin();
             GroupInfo group = Awaitility.await()
                     .atMost(Duration.ofSeconds(30))

@@ -10,6 +10,7 @@ import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /** Lets a certain member win an election. */
 public final class ForcedLeader {
@@ -18,7 +19,7 @@ public final class ForcedLeader {
 
     /** Returns whether the next member has become the leader. */
     public static boolean transfer(String leader, String next) throws IOException {
-        RaftGroupId group = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(10))
+        RaftGroupId group = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(10), Host.system())
                 .ask(leader)
                 .orElseThrow()
                 .id();

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.junit.jupiter.api.Test;
@@ -20,10 +21,11 @@ final class GroupAdminClientTest {
     @Test
     void oneAnswerEndsTheWaitForASilentMember(@TempDir Path directory) throws IOException, InterruptedException {
         String self = Cluster.freeAddresses(1).get(0);
-        GroupAdminClient endless = new GroupAdminClient(RaftSetup.tls(null), Duration.ofHours(1));
+        GroupAdminClient endless = new GroupAdminClient(RaftSetup.tls(null), Duration.ofHours(1), Host.system());
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 MetaMember member = new MetaMember(
-                        new MetaSettings(self, List.of(self), directory, MetaSettings.Timing.DEFAULT, null))) {
+                        new MetaSettings(self, List.of(self), directory, MetaSettings.Timing.DEFAULT, null),
+                        Host.system())) {
             member.start(Duration.ofSeconds(30));
 
             assertThat(endless.askAll(List.of("127.0.0.1:" + silent.getLocalPort(), self), Duration.ZERO))

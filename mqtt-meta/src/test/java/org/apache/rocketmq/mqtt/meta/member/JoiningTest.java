@@ -27,6 +27,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.meta.Cluster;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
@@ -43,7 +44,8 @@ final class JoiningTest {
 
     private static final String SENDING = GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST;
 
-    private final GroupAdminClient admin = new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30));
+    private final GroupAdminClient admin =
+            new GroupAdminClient(RaftSetup.tls(null), Duration.ofSeconds(30), Host.system());
     private final List<RaftServer> servers = new ArrayList<>();
 
     @TempDir
@@ -76,7 +78,14 @@ final class JoiningTest {
         MetaSettings settings = settings(joining);
         List<Throwable> failures = new ArrayList<>();
 
-        new GroupJoin(settings, new GroupFinder(settings, admin), admin, this::openAndClose, failures::add).run();
+        new GroupJoin(
+                        settings,
+                        new GroupFinder(settings, admin, Host.system()),
+                        admin,
+                        this::openAndClose,
+                        failures::add,
+                        Host.system())
+                .run();
 
         assertThat(failures).singleElement(THROWABLE).hasMessageContaining("start it again");
     }

@@ -3,12 +3,13 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 final class LeadershipTest {
 
-    private final Leadership leadership = new Leadership();
+    private final Leadership leadership = new Leadership(Host.system());
 
     @Test
     void clockContinuesFromTheTimeOfTheState() {

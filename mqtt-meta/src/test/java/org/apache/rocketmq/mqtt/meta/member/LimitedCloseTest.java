@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.junit.jupiter.api.Test;
 
 final class LimitedCloseTest {
@@ -24,7 +25,7 @@ final class LimitedCloseTest {
             }
         };
 
-        LimitedClose.close(hanging, Duration.ofSeconds(3));
+        LimitedClose.close(hanging, Duration.ofSeconds(3), Host.system());
 
         assertThat(isInterrupted).isTrue();
     }
@@ -35,7 +36,7 @@ final class LimitedCloseTest {
             throw new IOException("disk is full");
         };
 
-        assertThatThrownBy(() -> LimitedClose.close(failing, Duration.ofMinutes(1)))
+        assertThatThrownBy(() -> LimitedClose.close(failing, Duration.ofMinutes(1), Host.system()))
                 .isInstanceOf(IOException.class)
                 .hasRootCauseMessage("disk is full");
     }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
@@ -33,7 +34,7 @@ final class LogScanTest {
 
     @BeforeAll
     static void write() throws IOException, InterruptedException {
-        try (MetaMember member = new MetaMember(MetaSettings.alone(directory))) {
+        try (MetaMember member = new MetaMember(MetaSettings.alone(directory), Host.system())) {
             member.start(Duration.ofSeconds(20));
             for (int i = 0; i < 3; i++) {
                 Entry entry = new Entry(0, "sender-" + i, 1, List.of());
@@ -96,10 +97,10 @@ final class LogScanTest {
         changed[positionOf("sender-0")] = 0;
         Path current = Files.createDirectories(folder.resolve("raft/" + group.getUuid() + "/current"));
         Files.write(current.resolve(OPEN), changed);
-        GroupAdminClient unused = new GroupAdminClient(RaftSetup.tls(null), Duration.ZERO);
+        GroupAdminClient unused = new GroupAdminClient(RaftSetup.tls(null), Duration.ZERO, Host.system());
 
-        try (StateChecksums checksums = new StateChecksums();
-                MemberAudit audit = new MemberAudit(MetaSettings.alone(folder), checksums, unused)) {
+        try (StateChecksums checksums = new StateChecksums(Host.system());
+                MemberAudit audit = new MemberAudit(MetaSettings.alone(folder), checksums, unused, Host.system())) {
             audit.readLog(group);
 
             assertThat(audit.damages()).singleElement(STRING).contains("log entry 1 is damaged", "restart");

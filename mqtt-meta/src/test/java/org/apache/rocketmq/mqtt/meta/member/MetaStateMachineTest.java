@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ final class MetaStateMachineTest {
 
     private MetaStateMachine machine(Scheduler scheduler) {
         return new MetaStateMachine(
-                directory, 10_000, scheduler, new Leadership(), new SystemTimes(directory, () -> 0), failures::add);
+                directory, 10_000, scheduler, new SystemTimes(directory, () -> 0), failures::add, Host.system());
     }
 
     /** A leader that lacked committed entries has cut the log of this member. */
@@ -70,7 +71,7 @@ final class MetaStateMachineTest {
 
     @Test
     void fewLargeEntriesMakeASnapshotDue() {
-        SnapshotStorage snapshots = new SnapshotStorage(10_000);
+        SnapshotStorage snapshots = new SnapshotStorage(10_000, Host.system());
         for (int index = 0; index < 64; index++) {
             assertThat(snapshots.isDue(index, 0)).isFalse();
             snapshots.applied(4 << 20);
@@ -83,7 +84,7 @@ final class MetaStateMachineTest {
     void logThatGrowsSlowlyStaysShorterThanTheState() throws IOException {
         Path checkpoint = Files.createDirectories(directory.resolve("checkpoint.1_0"));
         Files.write(checkpoint.resolve("1.sst"), new byte[1_000]);
-        SnapshotStorage snapshots = new SnapshotStorage(100);
+        SnapshotStorage snapshots = new SnapshotStorage(100, Host.system());
         snapshots.open(directory);
 
         assertThat(snapshots.isDue(100, 59_000)).isFalse();

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -46,7 +47,7 @@ final class RoutePollsTest {
 
     @BeforeEach
     void start() throws IOException, InterruptedException {
-        member = new MetaMember(MetaSettings.alone(directory));
+        member = new MetaMember(MetaSettings.alone(directory), Host.system());
         member.start(Duration.ofSeconds(20));
         polls = member.routePolls();
         apply(new Command.JoinNode("n1", 1, "", null), new Command.JoinNode("n2", 1, "", null));

@@ -4,13 +4,14 @@ package org.apache.rocketmq.mqtt.meta.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.junit.jupiter.api.Test;
 
 final class StateChecksumsTest {
 
     @Test
     void waitsForBusyMembersForALimitedTime() {
-        try (StateChecksums checksums = new StateChecksums()) {
+        try (StateChecksums checksums = new StateChecksums(Host.system())) {
             long last = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
             assertThat(checksums.claimDue(last, false)).isTrue();
 

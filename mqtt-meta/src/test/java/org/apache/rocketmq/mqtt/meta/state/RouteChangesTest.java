@@ -32,7 +32,7 @@ final class RouteChangesTest {
 
     @BeforeEach
     void open() {
-        state = new MetaState(temp.resolve("state"), KEPT);
+        state = new MetaState(new RocksStorage(temp.resolve("state")), KEPT);
         writer = new EntryWriter(state);
         writer.join("n1", 1);
     }
@@ -129,7 +129,7 @@ final class RouteChangesTest {
         long revision = RouteReader.latest(state);
         state.close();
 
-        state = new MetaState(temp.resolve("state"), KEPT);
+        state = new MetaState(new RocksStorage(temp.resolve("state")), KEPT);
         assertThat(RouteReader.latest(state)).isEqualTo(revision);
         writer = new EntryWriter(state);
         add("c");

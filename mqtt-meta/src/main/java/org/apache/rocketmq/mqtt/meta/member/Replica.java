@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.meta.member;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member does with its state, apart from the Raft log: it gives entries their time and answers reads. Owns the
+ * clock of the leader, the held polls and the threads of queries. Safe for any thread.
+ */
+public final class Replica implements AutoCloseable {
+
+    /** The member to which a replica belongs. */
+    public interface Owner {
+
+        /** Null before the start, and while a snapshot replaces the state. */
+        @Nullable
+        MetaState state();
+
+        /** The term in which the member takes itself for the leader; negative if it does not. */
+        long leadingTerm();
+
+        /** Adds what only this member knows, such as the health of the others. */
+        Answer complete(Query query, Answer ofState);
+    }
+
+    final Leadership leadership;
+    final RoutePolls routePolls;
+
+    private final Owner owner;
+    private final QueryThreads readers;
+
+    public Replica(Owner owner, Scheduler scheduler, Host host) {
+        this.owner = owner;
+        this.leadership = new Leadership(host);
+        this.readers = new QueryThreads(host);
+        this.routePolls = new RoutePolls(query -> state().query(query), scheduler, host);
+    }
+
+    /** @throws GatewayException of category RETRY if the state is closed */
+    MetaState state() {
+        MetaState open = owner.state();
+        if (open == null) {
+            throw new GatewayException(Category.RETRY, "the state of this member is not open");
+        }
+        return open;
+    }
+
+    public void leaderChanged(boolean isSelf) {
+        leadership.changed(isSelf);
+    }
+
+    /** This member leads and has applied all committed entries. */
+    public void leaderReady() {
+        leadership.ready();
+    }
+
+    /** See {@link MetaState#onRouteChange}. */
+    public void routesChanged() {
+        routePolls.routesChanged();
+    }
+
+    /** How long this member has been the leader; negative if it does not lead. */
+    long leadsForMillis() {
+        return owner.leadingTerm() >= 0 ? leadership.leadsForMillis() : -1;
+    }
+
+    /** The time for a new entry. Only for the leader. */
+    long clockMillis() {
+        return leadership.clockMillis(state().clockMillis());
+    }
+
+    /** Adds the time to an entry, before the leader appends it. */
+    public byte[] stamped(ByteBuffer entry) {
+        return MetaCodec.stamped(entry, clockMillis());
+    }
+
+    /** Answers an encoded {@link MemberRequest}. */
+    public CompletableFuture<byte[]> read(ByteBuffer encoded) {
+        MemberRequest request = MemberRequest.CODEC.decode(encoded);
+        if (request instanceof MemberRequest.RunQuery now) {
+            return answerAsync(now.query()).thenApply(MetaCodec.ANSWER::encode);
+        }
+        long term = owner.leadingTerm();
+        // the library also answers on followers, but only the leader knows the progress of all nodes
+        if (term < 0) {
+            return CompletableFuture.failedFuture(new StateMachineException("this member does not lead"));
+        }
+        if (request instanceof MemberRequest.ConfirmLeader) {
+            return CompletableFuture.completedFuture(Codec.I64.encode(term));
+        }
+        if (request instanceof MemberRequest.PollRoutes poll) {
+            return routePolls.poll(poll.query(), poll.waitMillis()).thenApply(MetaCodec.ANSWER::encode);
+        }
+        MemberRequest.AwaitRoutes barrier = (MemberRequest.AwaitRoutes) request;
+        return routePolls.barrier(barrier.revision(), barrier.waitMillis()).thenApply(Codec.FLAG::encode);
+    }
+
+    /** Like {@link #answer}, on another thread, because a query may read much data. */
+    CompletableFuture<Answer> answerAsync(Query query) {
+        if (query instanceof Query.FindRetained find && find.filter().hasWildcard()) {
+            return readers.search(() -> state().search(find));
+        }
+        // Each SUBSCRIBE asks this. A look at an empty table is cheaper than the change of threads.
+        boolean isOfRetained = query instanceof Query.FindRetained || query instanceof Query.FindRetainedTopics;
+        MetaState open = owner.state();
+        return isOfRetained && open != null && !open.hasRetained()
+                ? CompletableFuture.supplyAsync(() -> answer(query), Runnable::run)
+                : readers.answer(() -> answer(query));
+    }
+
+    /** Answers from the entries that this member has applied. */
+    Answer answer(Query query) {
+        Answer answer = state().query(query);
+        return owner.complete(
+                query, answer instanceof Answer.ClusterView view && owner.leadingTerm() >= 0 ? aged(view) : answer);
+    }
+
+    /** Adds the time that has passed since the last entry. */
+    private Answer aged(Answer.ClusterView view) {
+        long passedMillis = Math.max(0, clockMillis() - state().clockMillis());
+        List<Answer.Living> nodes = view.nodes().stream()
+                .map(living -> new Answer.Living(living.node(), living.silentMillis() + passedMillis))
+                .toList();
+        return new Answer.ClusterView(view.members(), nodes, view.duties());
+    }
+
+    @Override
+    public void close() {
+        readers.close();
+    }
+}
