@@ -65,6 +65,8 @@
 
     <subpackage name="internal">
       <allow pkg="io.netty.channel"/>
+      <allow class="io.netty.util.concurrent.DefaultThreadFactory"/>
+      <allow class="com.google.common.base.Ticker"/>
     </subpackage>
 
     <!-- Counts by hash, for millions of first levels. -->

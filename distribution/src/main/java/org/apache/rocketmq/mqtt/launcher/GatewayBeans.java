@@ -247,7 +247,7 @@ class GatewayBeans {
         DataServer server = new DataServer(settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
-        server.eventLoops().use(clientLoops.group(), SocketIo.CHANNEL);
+        server.eventLoops().use(clientLoops.group(), SocketIo::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
         settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout()));

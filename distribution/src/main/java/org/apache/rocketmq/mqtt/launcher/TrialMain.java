@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.memory.MemoryRocketMq;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
 import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
@@ -37,7 +38,7 @@ final class TrialMain {
 
     private static void run(String[] args) throws IOException {
         Path home = Launch.Arguments.parse("--home", args[0]).folders.home; // loads the classes of the parser too
-        try (MemoryRocketMq rocketMq = new MemoryRocketMq()) {
+        try (MemoryRocketMq rocketMq = new MemoryRocketMq(Host.system())) {
             Settings settings = Settings.load(
                     home,
                     home,

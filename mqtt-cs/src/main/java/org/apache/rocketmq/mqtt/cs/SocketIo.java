@@ -29,6 +29,10 @@ public final class SocketIo {
 
     private SocketIo() {}
 
+    public static Channel newSocket() {
+        return EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
+    }
+
     public static EventLoopGroup newGroup(int threads, String threadName) {
         return new MultiThreadIoEventLoopGroup(
                 threads,

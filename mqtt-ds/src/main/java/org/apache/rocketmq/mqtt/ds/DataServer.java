@@ -7,14 +7,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MessageSearch;
 import org.apache.rocketmq.mqtt.common.internal.Quotas;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -73,6 +74,7 @@ import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
@@ -90,9 +92,10 @@ import org.jspecify.annotations.Nullable;
 /** Connects the message store, the light queues and the reader of backend messages on one RocketMQ cluster. */
 public final class DataServer implements AutoCloseable {
 
-    private static final long START_TIMEOUT_SECONDS = 30;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final long TOPIC_RETRY_MILLIS = 200;
 
+    private final Host host;
     private final StoreSettings settings;
     private final Scheduler scheduler;
     private final RouteTable routes;
@@ -166,7 +169,7 @@ public final class DataServer implements AutoCloseable {
         this(settings, metadata, Scheduler.ofFormer(scheduler), stalls, Tracer.NONE, meters);
     }
 
-    /** @param scheduler needs one thread, which no task blocks; the caller updates {@code pauses} */
+    /** On the real host. */
     public DataServer(
             StoreSettings settings,
             Metadata metadata,
@@ -174,6 +177,20 @@ public final class DataServer implements AutoCloseable {
             PauseDetector pauses,
             Tracer tracer,
             Meters meters) {
+        this(Host.system(), Network.system(), settings, metadata, scheduler, pauses, tracer, meters);
+    }
+
+    /** @param scheduler needs one thread, which no task blocks; the caller updates {@code pauses} */
+    public DataServer(
+            Host host,
+            Network network,
+            StoreSettings settings,
+            Metadata metadata,
+            Scheduler scheduler,
+            PauseDetector pauses,
+            Tracer tracer,
+            Meters meters) {
+        this.host = host;
         this.settings = settings;
         this.scheduler = scheduler;
         this.meters = meters;
@@ -181,6 +198,8 @@ public final class DataServer implements AutoCloseable {
         this.gateways = metadata.gateways();
         this.bookmarks = metadata.bookmarks();
         cluster = new Cluster(
+                host,
+                network,
                 settings.nameServers(),
                 settings.access(),
                 settings.maxFileLightQueues(),
@@ -191,21 +210,24 @@ public final class DataServer implements AutoCloseable {
         reserved.addAll(List.of(settings.dispatchTopic(), settings.retryTopic(), settings.notifyRetryTopic()));
         parents = new ParentTopics(settings.defaultParentTopic(), reserved);
         topics = new TopicDirectory(
-                cluster, settings.forTopics(), settings.defaultParentTopic(), Set.copyOf(settings.ownTopics()), meters);
+                cluster,
+                settings.forTopics(),
+                settings.defaultParentTopic(),
+                new TreeSet<>(settings.ownTopics()),
+                meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-        buckets = new BucketUse(
-                bookmarks, () -> gateways.nodes().allSupport(Feature.BUCKETS), scheduler, System::nanoTime);
+        buckets = new BucketUse(bookmarks, () -> gateways.nodes().allSupport(Feature.BUCKETS), scheduler, host::nanos);
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
                 cluster::onLightQueueUse,
                 buckets,
                 cluster.calls()::takesRoom,
-                System::nanoTime,
+                host::nanos,
                 meters);
         subscribedQueues = new SubscribedQueues(
                 settings.forReading(), cluster, buckets, bursts, this::startReading, scheduler, meters);
-        health = new BrokerHealth(cluster, topics, System::nanoTime, meters);
+        health = new BrokerHealth(cluster, topics, host::nanos, meters);
         cluster.listen(subscribedQueues);
         cluster.listen(health);
         SendSettings sending = settings.forSending();
@@ -287,23 +309,21 @@ public final class DataServer implements AutoCloseable {
         long refreshMillis = settings.refreshInterval().toMillis();
         buckets.start();
         try {
-            cluster.openTopics()
-                    .start(settings.namedTopics())
-                    .thenCompose(known -> cluster.start(refreshMillis))
-                    .toCompletableFuture()
-                    .get(patience.toMillis(), TimeUnit.MILLISECONDS);
-            Stages.all(settings.ownTopics().stream().map(this::findOrCreate).toList())
-                    .toCompletableFuture()
-                    .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            host.await(
+                    cluster.openTopics()
+                            .start(settings.namedTopics())
+                            .thenCompose(known -> cluster.start(refreshMillis)),
+                    patience);
+            host.await(
+                    Stages.all(settings.ownTopics().stream()
+                            .map(this::findOrCreate)
+                            .toList()),
+                    START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
-            cluster.watchLightQueues(routes, settings.dispatchTopic())
-                    .toCompletableFuture()
-                    .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
-            backend.prepare()
-                    .thenCompose(listed -> cluster.openTopics().refresh())
-                    .toCompletableFuture()
-                    .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            host.await(
+                    backend.prepare().thenCompose(listed -> cluster.openTopics().refresh()), START_TIMEOUT);
             refreshing = scheduler.every(3 * refreshMillis, topics::refresh);
             noticeQueues.start(settings.refreshInterval());
             routes.listen(interestedNodes);
@@ -312,9 +332,7 @@ public final class DataServer implements AutoCloseable {
             routes.listen(backend);
             sweep.start(
                     gateways.nodes(), gateways.peers(), settings.sweepInterval().toMillis());
-            backend.start(gateways.duties(), refreshMillis)
-                    .toCompletableFuture()
-                    .get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            host.await(backend.start(gateways.duties(), refreshMillis), START_TIMEOUT);
             tryRightToSend();
             answerRouteRequests();
             gateways.duties().ready();
@@ -335,11 +353,9 @@ public final class DataServer implements AutoCloseable {
     /** Otherwise a gateway without this right would be ready until its first message. */
     private void tryRightToSend() {
         if (!settings.access().accessKey().isEmpty()) {
-            Stages.all(cluster.masters().stream()
-                            .map(cluster.calls().sends()::tryRight)
-                            .toList())
-                    .toCompletableFuture()
-                    .join();
+            host.join(Stages.all(cluster.masters().stream()
+                    .map(cluster.calls().sends()::tryRight)
+                    .toList()));
         }
     }
 

@@ -95,7 +95,7 @@ final class SecuredClusterTest {
     private static void storesOnAnEventLoop(DataServer server) {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         EventLoop loop = group.next();
-        server.eventLoops().use(group, NioSocketChannel.class);
+        server.eventLoops().use(group, NioSocketChannel::new);
         try {
             await().atMost(20, SECONDS)
                     .until(() -> CompletableFuture.completedFuture(message())

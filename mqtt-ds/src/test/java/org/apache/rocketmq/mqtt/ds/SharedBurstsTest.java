@@ -54,7 +54,7 @@ final class SharedBurstsTest {
 
     @BeforeEach
     void subscribe() throws Exception {
-        a.server.eventLoops().use(loop, NioSocketChannel.class);
+        a.server.eventLoops().use(loop, NioSocketChannel::new);
         done(a.server.store().append(message(-1, 0))); // creates the RocketMQ topic
         here = a.subscribe(parent + "/#");
         there = b.subscribe(parent + "/+/+");

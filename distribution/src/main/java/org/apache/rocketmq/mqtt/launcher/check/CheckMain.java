@@ -6,8 +6,10 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.ds.check.ClusterCheck;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.launcher.StorePlugin;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.apache.rocketmq.mqtt.launcher.config.EffectiveSettings;
@@ -64,7 +66,12 @@ public final class CheckMain {
             return checkStore(settings, out);
         }
         return switch (ClusterCheck.run(
-                settings.store(), settings.nameServerSetting(), formerDefaults(settings), out)) {
+                Host.system(),
+                Network.system(),
+                settings.store(),
+                settings.nameServerSetting(),
+                formerDefaults(settings),
+                out)) {
             case PASSED -> PASSED;
             case TO_BE_CHANGED -> TO_BE_CHANGED;
             case UNREACHABLE -> UNREACHABLE;

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryMetadata;
 import org.apache.rocketmq.mqtt.common.internal.MemoryRoutes;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -101,7 +102,7 @@ public final class WarmUp {
         PauseDetector pauses = new PauseDetector();
         try (PrometheusMeters meters = new PrometheusMeters();
                 ThreadScheduler scheduler = new ThreadScheduler("warm-up-scheduler");
-                MemoryRocketMq rocketMq = new MemoryRocketMq();
+                MemoryRocketMq rocketMq = new MemoryRocketMq(Host.system());
                 ClientLoops loops = new ClientLoops(serverSettings());
                 DataServer store = new DataServer(
                         storeSettings(rocketMq.address()),
@@ -111,7 +112,7 @@ public final class WarmUp {
                         pauses,
                         Tracer.NONE,
                         meters)) {
-            store.eventLoops().use(loops.group(), SocketIo.CHANNEL);
+            store.eventLoops().use(loops.group(), SocketIo::newSocket);
             store.start(STEP_TIMEOUT);
             try (MqttServer server = new MqttServer(
                     serverSettings(),

@@ -2,16 +2,12 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,12 +15,14 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.RPCHook;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
@@ -58,6 +56,7 @@ final class AsyncRemotingClient implements AutoCloseable {
     /** In messages, for whichever name server is asked. */
     private static final String NAME_SERVER = "the name server";
 
+    private final Host host;
     private final List<String> nameServers;
     private final AtomicInteger nameServer; // index of the one that is asked
     private final Consumer<String> closed;
@@ -65,12 +64,13 @@ final class AsyncRemotingClient implements AutoCloseable {
     private final EventLoopGroup thread;
     private final ServerLink.Shared shared;
     private final Map<String, ServerLink> links = new ConcurrentHashMap<>();
-    private final AccessDenial accessDenial = new AccessDenial(new LogThrottle(System::nanoTime));
+    private final AccessDenial accessDenial;
     private volatile boolean isClosed;
 
     /** A client that has only its own thread. */
-    AsyncRemotingClient(List<String> nameServers, ClusterAccess access, Consumer<String> closed) {
-        this(nameServers, access, new EventLoops(), IDLE_MILLIS, closed);
+    AsyncRemotingClient(
+            Host host, Network network, List<String> nameServers, ClusterAccess access, Consumer<String> closed) {
+        this(host, network, nameServers, access, new EventLoops(), IDLE_MILLIS, closed);
     }
 
     /**
@@ -78,22 +78,37 @@ final class AsyncRemotingClient implements AutoCloseable {
      * @throws GatewayException FATAL, if a file for TLS cannot be read
      */
     AsyncRemotingClient(
+            Host host,
+            Network network,
             List<String> nameServers,
             ClusterAccess access,
             EventLoops loops,
             long idleMillis,
             Consumer<String> closed) {
         this.nameServers = List.copyOf(nameServers);
-        this.nameServer = new AtomicInteger(ThreadLocalRandom.current().nextInt(Math.max(1, nameServers.size())));
+        this.nameServer = new AtomicInteger(host.random().nextInt(Math.max(1, nameServers.size())));
         this.closed = closed;
+        this.host = host;
+        this.accessDenial = new AccessDenial(new LogThrottle(host::nanos));
         this.signer = access.accessKey().isEmpty()
                 ? null
                 : new AclClientRPCHook(new SessionCredentials(access.accessKey(), access.secretKey()));
         Connector connector = new Connector(access.tls());
-        this.thread = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("mqtt-rocketmq", true), NioIoHandler.newFactory());
+        this.thread = network.newLoops(1, "mqtt-rocketmq");
         this.shared = new ServerLink.Shared(
-                connector, thread.next(), loops, new DeadConnectionDetector(), idleMillis, this::ping, this::onEnd);
+                host,
+                network,
+                connector,
+                thread.next(),
+                loops,
+                new DeadConnectionDetector(),
+                idleMillis,
+                this::ping,
+                this::onEnd);
+    }
+
+    Host host() {
+        return host;
     }
 
     private void onEnd(ServerLink link) {
@@ -166,7 +181,7 @@ final class AsyncRemotingClient implements AutoCloseable {
         }
         String target = address == null ? nameServers.get(nameServer.get()) : address;
         RemotingCommand request = request(target, code, header, body);
-        long now = System.nanoTime();
+        long now = host.nanos();
         Pending pending =
                 new Pending(now, now + TimeUnit.MILLISECONDS.toNanos(timeoutMillis + GRACE_MILLIS), isPatient);
         send(linkTo(target), request, pending);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -39,12 +40,12 @@ public final class Broker {
 
     final AtomicValue<Outage> outage = new AtomicValue<>(Outage.NONE);
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
-    final LogDoubts doubts = new LogDoubts();
+    final LogDoubts doubts;
     volatile LogEndRequest logEndRequest = LogEndRequest.RUNTIME_INFO;
     final Symptoms symptoms = new Symptoms();
     final IndexLag index = new IndexLag();
-    final LightQueueUse lightQueues = new LightQueueUse();
-    final ReplicaChoice replicas = new ReplicaChoice();
+    final LightQueueUse lightQueues;
+    final ReplicaChoice replicas;
     volatile long generationWithoutLoss; // the latest one that this node started only as a precaution
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
@@ -52,9 +53,10 @@ public final class Broker {
     volatile @Nullable GatewayException denial;
     volatile boolean rebuildsQueues; // as the last QueueRebuildCheck found
 
+    private final Host host;
     private final String name;
     private final long lastRunMark;
-    private final InterruptedSends interruptedSends = new InterruptedSends();
+    private final InterruptedSends interruptedSends;
     private final RequestQueue offsetSearches = new RequestQueue(MAX_OFFSET_SEARCHES);
     private final RequestQueue queuePulls = new RequestQueue(MAX_QUEUE_PULLS);
     private final RequestQueue backlogReads = new RequestQueue(MAX_QUEUE_PULLS);
@@ -71,14 +73,23 @@ public final class Broker {
     private record LogEnd(long askedAtNanos, long mark) {}
 
     /** @param stored the state that this or another gateway stored; null if there is none */
-    Broker(String name, String address, @Nullable CommitLogState stored) {
+    Broker(Host host, String name, String address, @Nullable CommitLogState stored) {
+        this.host = host;
+        this.doubts = new LogDoubts(host);
+        this.lightQueues = new LightQueueUse(host);
+        this.replicas = new ReplicaChoice(host);
+        this.interruptedSends = new InterruptedSends(host);
         this.name = name;
-        this.servers = new AtomicValue<>(new BrokerServers(address));
+        this.servers = new AtomicValue<>(new BrokerServers(address, true, List.of(), host.nanos()));
         this.commitLog = new AtomicValue<>(stored == null ? CommitLogState.UNKNOWN : stored);
         this.lastRunMark = stored == null ? -1 : stored.mark();
         if (stored != null) {
             doubts.wasAway();
         }
+    }
+
+    public Host host() {
+        return host;
     }
 
     public String name() {
@@ -99,7 +110,7 @@ public final class Broker {
         if (!addresses.isEmpty()) {
             isForgotten = false;
         }
-        servers.update(now -> now.listed(addresses, masterAnswers));
+        servers.update(now -> now.listed(addresses, masterAnswers, host.nanos()));
     }
 
     /** Whether the name server lists the master or a slave. */
@@ -114,7 +125,7 @@ public final class Broker {
     }
 
     long nanosSinceListed() {
-        return System.nanoTime() - servers.get().masterListedNanos();
+        return host.nanos() - servers.get().masterListedNanos();
     }
 
     /** Whether the master is down and expected back. After ten minutes it counts as removed from the cluster. */
@@ -124,8 +135,7 @@ public final class Broker {
 
     /** The master was missing before this gateway started. */
     void missingFor(long nanos) {
-        servers.update(
-                now -> new BrokerServers(now.master(), now.hasMaster(), now.slaves(), System.nanoTime() - nanos));
+        servers.update(now -> new BrokerServers(now.master(), now.hasMaster(), now.slaves(), host.nanos() - nanos));
     }
 
     /** Whether the name server lists a slave. */
@@ -247,7 +257,7 @@ public final class Broker {
 
     /** What the name server and the broker's own answers show to be wrong. */
     public List<BrokerProblem> problems() {
-        return BrokerDiagnosis.of(this, System.nanoTime());
+        return BrokerDiagnosis.of(this, host.nanos());
     }
 
     public BrokerCapabilities capabilities() {
@@ -394,12 +404,12 @@ public final class Broker {
 
     /** The log of this master was checked. */
     void enter(MasterTerm term) {
-        commitLog.update(now -> now.inTerm(term, System.currentTimeMillis()));
+        commitLog.update(now -> now.inTerm(term, host.millis()));
     }
 
     /** The master reported the end of its log, and has lost no messages of the present generation. */
     void reaches(long commitLogOffset) {
-        commitLog.update(now -> now.reaching(commitLogOffset, System.currentTimeMillis()));
+        commitLog.update(now -> now.reaching(commitLogOffset, host.millis()));
     }
 
     /** The log position after all messages known to be stored; -1 if the broker never reported the end of its log. */
@@ -426,7 +436,7 @@ public final class Broker {
     /** Raises the mark, unless the message may be from a master whose log has yet to be compared with the mark. */
     public void sawMessageAt(long position) {
         if (position >= commitLog.get().mark() && !isSuspect()) {
-            commitLog.update(now -> now.withMessageAt(position, System.currentTimeMillis()));
+            commitLog.update(now -> now.withMessageAt(position, host.millis()));
         }
     }
 
@@ -477,6 +487,18 @@ public final class Broker {
             throw new GatewayException(Category.RETRY, this + ": another node knows a later log generation");
         }
         return losses == 0 ? NOWHERE : now.firstChangeIn(losses);
+    }
+
+    /** A cluster has one instance for each name. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return this == other;
+    }
+
+    /** Of the name, so that maps of brokers have the same order in each run. */
+    @Override
+    public int hashCode() {
+        return name.hashCode();
     }
 
     @Override

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
@@ -50,7 +50,7 @@ public final class BrokerAdmin {
                 (address, last) -> last != null && !last.isDone()
                         ? last
                         : connections.sends.callPatiently(address, code, null).toCompletableFuture());
-        return probe.copy().orTimeout(AsyncRemotingClient.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        return connections.host.within(Duration.ofMillis(AsyncRemotingClient.TIMEOUT_MILLIS), probe);
     }
 
     /** Calls the master: see {@link AsyncRemotingClient#callPatiently}. Fails if the broker is too busy. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
@@ -35,16 +36,26 @@ public final class BrokerCalls {
     private final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
-    final PulledBlocks blocks = new PulledBlocks();
+    final PulledBlocks blocks;
 
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
+        this.blocks = new PulledBlocks(connections.host);
         this.admin = new BrokerAdmin(connections);
         this.keys = new KeyIndex(connections);
         this.replies = new ReplyCalls(connections);
         this.sends = new SendCalls(connections);
         this.capabilities = new CapabilityPoller(new BrokerFactsCalls(connections.pulls));
         this.rebuilds = new QueueRebuildCheck(connections);
+    }
+
+    public Host host() {
+        return connections.host;
+    }
+
+    /** A value for the property UNIQ_KEY. */
+    public String newKey() {
+        return connections.keys.next();
     }
 
     public BrokerAdmin admin() {

@@ -4,9 +4,11 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.internal.UniqueKeys;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,8 @@ final class BrokerConnections {
     final AsyncRemotingClient sends;
 
     final AsyncRemotingClient pulls;
+    final Host host;
+    final UniqueKeys keys;
     private final Function<Broker, CompletionStage<?>> askForLogEnd;
     final UnavailableBrokers unavailable;
     private final Meters.Counter slaveReads;
@@ -34,6 +38,8 @@ final class BrokerConnections {
             Meters meters) {
         this.sends = sends;
         this.pulls = pulls;
+        this.host = sends.host();
+        this.keys = new UniqueKeys(host);
         this.askForLogEnd = askForLogEnd;
         this.unavailable = unavailable;
         this.slaveReads = meters.counter("mqtt_slave_reads");
@@ -62,7 +68,7 @@ final class BrokerConnections {
             } else if (AsyncRemotingClient.isDisconnected(fault)) {
                 unavailable.failed(broker, fault);
             } else if (timeoutMillis <= AsyncRemotingClient.TIMEOUT_MILLIS) { // healthy brokers can lose a held pull
-                long now = System.nanoTime();
+                long now = broker.host().nanos();
                 timeouts.add(now);
                 if (timeouts.isLong(now)) {
                     unavailable.failed(broker, fault);

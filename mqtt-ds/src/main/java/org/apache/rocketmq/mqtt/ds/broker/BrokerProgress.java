@@ -59,10 +59,10 @@ public record BrokerProgress(long askedAtNanos, long end, long dispatchedTo, lon
     }
 
     /** How long the broker has run, in whole seconds. If it does not tell, the clocks are assumed to agree. */
-    static long uptimeMillis(Map<String, String> figures) {
+    static long uptimeMillis(Map<String, String> figures, long nowMillis) {
         Matcher parts = UPTIME.matcher(figures.getOrDefault("runtime", ""));
         if (!parts.find()) {
-            return System.currentTimeMillis() - bootMillis(figures);
+            return nowMillis - bootMillis(figures);
         }
         return Duration.ofDays(Long.parseLong(parts.group(1).replaceAll("\\D", "")))
                 .plusHours(Long.parseLong(parts.group(2)))

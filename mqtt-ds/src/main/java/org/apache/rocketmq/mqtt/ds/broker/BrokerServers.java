@@ -13,16 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 record BrokerServers(String master, boolean hasMaster, List<Replica> slaves, long masterListedNanos) {
 
-    BrokerServers(String master) {
-        this(master, true, List.of(), System.nanoTime());
-    }
-
     BrokerServers withMaster(String address) {
         return new BrokerServers(address, hasMaster, slaves, masterListedNanos);
     }
 
     /** Applies the listed addresses by id, 0 for the master, which may answer although it is not listed. */
-    BrokerServers listed(Map<Long, String> addresses, boolean masterAnswers) {
+    BrokerServers listed(Map<Long, String> addresses, boolean masterAnswers, long nowNanos) {
         boolean isMasterListed = addresses.containsKey(MixAll.MASTER_ID);
         List<Replica> listed = addresses.entrySet().stream()
                 .map(each -> new Replica(each.getKey(), each.getValue()))
@@ -30,10 +26,7 @@ record BrokerServers(String master, boolean hasMaster, List<Replica> slaves, lon
                 .sorted(Comparator.comparing(Replica::id))
                 .toList();
         return new BrokerServers(
-                master,
-                isMasterListed || masterAnswers,
-                listed,
-                isMasterListed ? System.nanoTime() : masterListedNanos);
+                master, isMasterListed || masterAnswers, listed, isMasterListed ? nowNanos : masterListedNanos);
     }
 
     BrokerServers withoutSlave(long id) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,17 +21,19 @@ final class BrokerTable {
     /** The longest interval at which a broker registers with its name servers. */
     private static final long REGISTRATION_NANOS = 60_000_000_000L;
 
+    private final Host host;
     private final CommitLogStateStore store;
     private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
 
-    BrokerTable(CommitLogStateStore store) {
+    BrokerTable(Host host, CommitLogStateStore store) {
+        this.host = host;
         this.store = store;
     }
 
     /** Adds the brokers of the last run. They have no address until the name server lists them. */
     void restore() {
         for (String name : store.brokers()) {
-            Broker broker = new Broker(name, "", store.find(name));
+            Broker broker = new Broker(host, name, "", store.find(name));
             broker.listed(Map.of(), false);
             if (store.isRemoved(name)) {
                 broker.forget();
@@ -48,7 +51,7 @@ final class BrokerTable {
             }
             Broker known = brokers.get(name);
             if (known == null) {
-                Broker broker = new Broker(name, master, store.find(name));
+                Broker broker = new Broker(host, name, master, store.find(name));
                 if (brokers.putIfAbsent(name, broker) == null) {
                     LOG.debug("broker={} found", broker);
                 }

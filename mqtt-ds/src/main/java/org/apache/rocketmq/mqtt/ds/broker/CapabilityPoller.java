@@ -28,8 +28,8 @@ final class CapabilityPoller {
     /** What a broker told at its start, and when it is asked next. */
     private record Poll(long bootMillis, String version, long dueNanos, int failures) {
 
-        Poll after(long pauseMillis, int failuresInARow) {
-            return new Poll(bootMillis, version, System.nanoTime() + pauseMillis * 1_000_000, failuresInARow);
+        Poll after(long nowNanos, long pauseMillis, int failuresInARow) {
+            return new Poll(bootMillis, version, nowNanos + pauseMillis * 1_000_000, failuresInARow);
         }
     }
 
@@ -49,7 +49,7 @@ final class CapabilityPoller {
     void repeat(Collection<Broker> brokers) {
         for (Broker broker : brokers) {
             Poll last = polls.get(broker);
-            if (last != null && System.nanoTime() - last.dueNanos() > 0) {
+            if (last != null && broker.host().nanos() - last.dueNanos() > 0) {
                 CompletionStage<Void> unused = ask(broker, last);
             } else if (broker.lightQueues.hasReachedQuota()) {
                 CompletionStage<Void> unused = checkQuota(broker);
@@ -74,7 +74,7 @@ final class CapabilityPoller {
     }
 
     private CompletionStage<Void> ask(Broker broker, Poll last) {
-        Poll next = last.after(INTERVAL_MILLIS, 0);
+        Poll next = last.after(broker.host().nanos(), INTERVAL_MILLIS, 0);
         polls.put(broker, next);
         Server master = new Server("", broker.name(), MixAll.MASTER_ID, broker.address());
         return calls.ask(master, last.version()).handle((facts, fault) -> {
@@ -87,7 +87,10 @@ final class CapabilityPoller {
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {
                 LOG.warn("broker={} does not report its capabilities: {}", broker, fault.toString());
-                polls.replace(broker, next, last.after(RETRIES.pauseMillis(last.failures()), last.failures() + 1));
+                polls.replace(
+                        broker,
+                        next,
+                        last.after(broker.host().nanos(), RETRIES.pauseMillis(last.failures()), last.failures() + 1));
             }
             return null;
         });

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -29,6 +30,7 @@ import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,14 +67,24 @@ public final class Cluster implements AutoCloseable {
     private volatile @Nullable RepeatingTask saving;
     private volatile @Nullable RepeatingTask watching;
 
-    /** With the default budget for brokers that keep light queues in files. */
+    /** On the real host, with the default budget for brokers that keep light queues in files. */
     public Cluster(
             List<String> nameServers, ClusterAccess access, Bookmarks bookmarks, Scheduler scheduler, Meters meters) {
-        this(nameServers, access, LightQueueBudget.DEFAULT_IN_FILES, bookmarks, scheduler, meters);
+        this(
+                Host.system(),
+                Network.system(),
+                nameServers,
+                access,
+                LightQueueBudget.DEFAULT_IN_FILES,
+                bookmarks,
+                scheduler,
+                meters);
     }
 
     /** @param bookmarks stores the state of the commit logs, the created topics and light queues, for all nodes */
     public Cluster(
+            Host host,
+            Network network,
             List<String> nameServers,
             ClusterAccess access,
             int maxFileLightQueues,
@@ -81,14 +93,15 @@ public final class Cluster implements AutoCloseable {
             Meters meters) {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
-        sends = new AsyncRemotingClient(nameServers, access, loops, IDLE_MILLIS, this::sendConnectionClosed);
-        pulls = new AsyncRemotingClient(nameServers, access, loops, IDLE_MILLIS, this::connectionClosed);
-        names = new AsyncRemotingClient(nameServers, access, address -> {});
+        sends = new AsyncRemotingClient(
+                host, network, nameServers, access, loops, IDLE_MILLIS, this::sendConnectionClosed);
+        pulls = new AsyncRemotingClient(host, network, nameServers, access, loops, IDLE_MILLIS, this::connectionClosed);
+        names = new AsyncRemotingClient(host, network, nameServers, access, address -> {});
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters));
         store = new CommitLogStateStore(bookmarks);
-        brokers = new BrokerTable(store);
+        brokers = new BrokerTable(host, store);
         missing = new MissingBrokers(bookmarks, brokers);
         choice = new ClusterChoice(access.cluster());
         routes = new TopicRoutes(nameServer, brokers, choice, calls.admin());
@@ -136,6 +149,10 @@ public final class Cluster implements AutoCloseable {
 
     private Stream<Broker> brokersAt(String address) {
         return brokers.all().stream().filter(broker -> broker.address().equals(address));
+    }
+
+    public Host host() {
+        return calls.host();
     }
 
     public EventLoops eventLoops() {
@@ -241,7 +258,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     private CompletionStage<Void> poll() {
-        long now = System.nanoTime();
+        long now = host().nanos();
         return commitLogs.poll().thenRun(() -> answering().forEach(broker -> epochs.afterPoll(broker, now)));
     }
 

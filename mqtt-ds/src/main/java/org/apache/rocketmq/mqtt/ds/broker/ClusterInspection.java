@@ -6,15 +6,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 
 /** Asks the servers of a cluster for their {@link BrokerFacts}, over its own connections. Thread-safe. */
 public final class ClusterInspection implements AutoCloseable {
 
     private final AsyncRemotingClient client;
 
-    public ClusterInspection(List<String> nameServers, ClusterAccess access) {
-        client = new AsyncRemotingClient(nameServers, access, address -> {});
+    public ClusterInspection(Host host, Network network, List<String> nameServers, ClusterAccess access) {
+        client = new AsyncRemotingClient(host, network, nameServers, access, address -> {});
     }
 
     /** Throws a FATAL exception if a file for TLS cannot be used. Opens no connection. */

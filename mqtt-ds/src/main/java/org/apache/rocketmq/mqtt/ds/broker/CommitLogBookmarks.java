@@ -2,9 +2,9 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link CommitLogState} of a broker as bookmarks. Release d44a9946 reads and writes only the first four. */
@@ -49,10 +49,13 @@ record CommitLogBookmarks(String broker) {
         if (stored == null || !stored.term().isKnown()) {
             return Map.of(key(GENERATION), stored == null ? ABSENT : stored.generation());
         }
-        return Map.of(
-                key(GENERATION), stored.generation(),
-                key(BOOT), stored.term().bootMillis(),
-                key(EPOCH), stored.term().epoch());
+        return new TreeMap<>(Map.of(
+                key(GENERATION),
+                stored.generation(),
+                key(BOOT),
+                stored.term().bootMillis(),
+                key(EPOCH),
+                stored.term().epoch()));
     }
 
     String lastMarkKey() {
@@ -93,7 +96,7 @@ record CommitLogBookmarks(String broker) {
 
     /** @param withEarlierStarts false if the generation is stored already */
     Map<String, Long> write(CommitLogState state, boolean withEarlierStarts) {
-        Map<String, Long> all = new HashMap<>(Map.of(
+        Map<String, Long> all = new TreeMap<>(Map.of(
                 key(GENERATION), state.generation(),
                 key(START), state.starts().get(0),
                 key(MARK), state.mark(),

@@ -41,13 +41,14 @@ final class CommitLogCheck {
     private final int absences;
     private final CommitLogState known;
     private final long markBefore;
-    private final long askedAtNanos = System.nanoTime();
+    private final long askedAtNanos;
 
     CommitLogCheck(BrokerCalls calls, NameServerCalls nameServer, CommitLogStateStore store, Broker broker) {
         this.calls = calls;
         this.nameServer = nameServer;
         this.store = store;
         this.broker = broker;
+        this.askedAtNanos = calls.host().nanos();
         this.absences = broker.doubts.absences();
         this.known = broker.logState();
         this.markBefore = known.firstMark() < 0 ? -1 : known.mark();
@@ -114,7 +115,7 @@ final class CommitLogCheck {
     }
 
     private CompletionStage<Verdict> askRuntimeInfo(@Nullable Map<String, String> settings) {
-        long askedMillis = System.currentTimeMillis();
+        long askedMillis = calls.host().millis();
         return calls.admin().runtimeInfo(broker).thenCompose(info -> {
             if (BrokerProgress.logEnd(info) < 0) {
                 throw new GatewayException(Category.FATAL, broker + " does not report " + BrokerProgress.LOG_END);
@@ -176,7 +177,7 @@ final class CommitLogCheck {
     }
 
     private CompletionStage<Verdict> continueIn(MasterTerm term, long end, Map<String, String> info) {
-        long now = System.currentTimeMillis();
+        long now = calls.host().millis();
         CompletionStage<Boolean> agreed = known.term().isKnown() && !term.equals(known.term())
                 ? store.enter(broker, known.inTerm(term, now).reaching(end, now))
                 : CompletableFuture.completedStage(true);
@@ -191,7 +192,7 @@ final class CommitLogCheck {
 
     /** The first state or the next generation, which all nodes must agree on; null if there is none. */
     private @Nullable CommitLogState stateToStore(Result change, long end) {
-        long now = System.currentTimeMillis();
+        long now = calls.host().millis();
         if (known.firstMark() < 0) {
             return broker.logState().inTerm(change.term(), now).firstAt(end, now);
         }

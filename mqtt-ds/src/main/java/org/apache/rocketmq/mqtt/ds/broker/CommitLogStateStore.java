@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.ABSENT;
 import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.PREFIX;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.jspecify.annotations.Nullable;
@@ -150,13 +150,12 @@ final class CommitLogStateStore {
         if (known != null && known.term().equals(state.term())) {
             return CompletableFuture.completedStage(true);
         }
-        return write(broker, state)
+        return broker.host()
+                .within(Duration.ofMillis(ENTER_MILLIS), write(broker, state))
                 .exceptionally(fault -> {
                     LOG.warn("broker={} its new master cannot be stored: {}", broker, fault.toString());
                     return true;
-                })
-                .toCompletableFuture()
-                .completeOnTimeout(true, ENTER_MILLIS, TimeUnit.MILLISECONDS);
+                });
     }
 
     /** Stores changed states. Returns the brokers with a later generation of another node, which has to be adopted. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,10 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -85,7 +86,7 @@ public final class CommitLogTracker {
 
     /** Like {@link #refreshAll} without a caller who needs the answers: costly requests are rare. */
     CompletionStage<StartPoint> poll() {
-        long recently = System.nanoTime() - COSTLY_POLL_NANOS;
+        long recently = calls.host().nanos() - COSTLY_POLL_NANOS;
         return refreshAll(broker -> broker.logEndRequest != LogEndRequest.COSTLY_RUNTIME_INFO
                 || broker.isSuspect()
                 || broker.logEndSince(recently) == StartPoint.UNKNOWN);
@@ -93,10 +94,9 @@ public final class CommitLogTracker {
 
     /** Asks for the marks, and returns {@link #marksSince} when all brokers have answered or half a second is over. */
     public CompletionStage<StartPoint> currentMarks(long sinceNanos) {
-        return refreshMarks()
-                .toCompletableFuture()
-                .completeOnTimeout(StartPoint.EARLIEST, LONGEST_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApply(answered -> marksSince(sinceNanos));
+        return calls.host()
+                .within(Duration.ofMillis(LONGEST_WAIT_MILLIS), refreshAll())
+                .handle((answered, late) -> marksSince(sinceNanos));
     }
 
     /** The mark of each broker that has told it since a time. That of others is {@link StartPoint#UNKNOWN}. */
@@ -269,10 +269,8 @@ public final class CommitLogTracker {
     /** Waits a short time for a last save. Does not read the metadata from now on, since it is closed next. */
     void close() {
         closed = true;
-        write().thenCompose(written -> store.saveLastMarks(brokers.all()))
-                .exceptionally(CommitLogTracker::notStored)
-                .toCompletableFuture()
-                .completeOnTimeout(null, LAST_SAVE_MILLIS, TimeUnit.MILLISECONDS)
-                .join();
+        CompletionStage<Void> saved = write().thenCompose(written -> store.saveLastMarks(brokers.all()));
+        Host host = calls.host();
+        host.join(host.within(Duration.ofMillis(LAST_SAVE_MILLIS), saved).exceptionally(CommitLogTracker::notStored));
     }
 }

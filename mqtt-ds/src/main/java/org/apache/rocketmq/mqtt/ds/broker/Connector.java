@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
@@ -14,6 +15,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.File;
 import java.net.SocketAddress;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -55,10 +57,11 @@ final class Connector {
     }
 
     /** @param handler gets the decoded commands */
-    ChannelFuture connect(EventLoop loop, Class<? extends Channel> type, SocketAddress server, ChannelHandler handler) {
+    ChannelFuture connect(EventLoop loop, Supplier<Channel> sockets, SocketAddress server, ChannelHandler handler) {
         return new Bootstrap()
                 .group(loop)
-                .channel(type)
+                .channelFactory((ChannelFactory<Channel>) sockets::get)
+                .disableResolver()
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)

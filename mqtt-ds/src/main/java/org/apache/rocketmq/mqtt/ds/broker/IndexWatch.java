@@ -64,9 +64,10 @@ final class IndexWatch {
             return CompletableFuture.completedStage(null);
         }
         return askQueueEnd(broker, target)
-                .thenCompose(answered -> broker.index.startsProgressRequest(System.nanoTime())
-                        ? commitLogs.refreshProgress(broker, topic)
-                        : CompletableFuture.completedStage(null))
+                .thenCompose(answered ->
+                        broker.index.startsProgressRequest(broker.host().nanos())
+                                ? commitLogs.refreshProgress(broker, topic)
+                                : CompletableFuture.completedStage(null))
                 .thenCompose(answered -> {
                     BrokerProgress progress = broker.progress();
                     if (progress != null) {
@@ -89,7 +90,7 @@ final class IndexWatch {
         if (queue == null) {
             return CompletableFuture.completedStage(null);
         }
-        long askedAtNanos = System.nanoTime();
+        long askedAtNanos = broker.host().nanos();
         return calls.maxOffset(queue).handle((end, fault) -> {
             if (fault == null) {
                 broker.index.queueEndsAt(end, askedAtNanos);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
+
 /** Tracks sends on ended connections: a broker that hung can read them even after a new answer. Thread-safe. */
 public final class InterruptedSends {
 
@@ -10,6 +12,17 @@ public final class InterruptedSends {
     private int ended; // number of connections
     private int endedBeforeAnswer; // of these, how many had ended when the last answered request was sent
     private long answeredAtNanos;
+
+    private final Host host;
+
+    InterruptedSends(Host host) {
+        this.host = host;
+    }
+
+    /** For plug-ins. */
+    public InterruptedSends() {
+        this(Host.system());
+    }
 
     synchronized void connectionEnded() {
         ended++;
@@ -23,7 +36,7 @@ public final class InterruptedSends {
     public synchronized void brokerAnswered(int connections) {
         if (connections > endedBeforeAnswer) {
             endedBeforeAnswer = connections;
-            answeredAtNanos = System.nanoTime();
+            answeredAtNanos = host.nanos();
         }
     }
 
@@ -32,7 +45,7 @@ public final class InterruptedSends {
         if (ended == 0) {
             return 0;
         }
-        long since = endedBeforeAnswer == ended ? System.nanoTime() - answeredAtNanos : 0;
+        long since = endedBeforeAnswer == ended ? host.nanos() - answeredAtNanos : 0;
         return Math.max(0, (READ_NANOS - since + 999_999) / 1_000_000);
     }
 }

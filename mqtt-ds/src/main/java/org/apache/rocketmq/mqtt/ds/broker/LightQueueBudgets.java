@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -44,6 +45,7 @@ final class LightQueueBudgets {
     /** Between counts while gateways create no queues. */
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Host host;
     private final BrokerTable brokers;
     private final BrokerFactsCalls calls;
     private final LightQueueCensus census;
@@ -53,7 +55,7 @@ final class LightQueueBudgets {
     private volatile boolean hasNews;
     private volatile boolean closed;
     private long lastOwn; // owned by the update, like the next fields
-    private long grewAtNanos = System.nanoTime() - SETTLED_NANOS;
+    private long grewAtNanos;
     private long countedAtNanos;
 
     LightQueueBudgets(
@@ -65,6 +67,8 @@ final class LightQueueBudgets {
             Meters meters) {
         this.brokers = brokers;
         this.calls = calls;
+        this.host = calls.client().host();
+        this.grewAtNanos = host.nanos() - SETTLED_NANOS;
         this.census = census;
         this.maxInFiles = maxInFiles;
         this.scheduler = scheduler;
@@ -256,7 +260,7 @@ final class LightQueueBudgets {
 
     /** Never fails. */
     private CompletionStage<Void> askForCounts(boolean isUrgent) {
-        long now = System.nanoTime();
+        long now = host.nanos();
         long own = census.own();
         if (own != lastOwn) {
             lastOwn = own;
@@ -291,7 +295,7 @@ final class LightQueueBudgets {
                 if (answer.get().queues() < answer.get().quota()) {
                     use.fellBelowQuota();
                 } else if (budget.quota() != UNLIMITED) {
-                    use.reachedQuota(System.nanoTime());
+                    use.reachedQuota(host.nanos());
                 }
             }
             return null;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,12 @@ final class LightQueueUse {
 
     private volatile @Nullable Long correction;
     private volatile @Nullable Long refusedAtNanos;
+
+    private final Host host;
+
+    LightQueueUse(Host host) {
+        this.host = host;
+    }
 
     /** Its queues that are no buckets, less {@link LightQueueCensus#own}; null until it was asked for its count. */
     @Nullable
@@ -52,7 +59,7 @@ final class LightQueueUse {
     /** Whether the broker refuses messages that need a new light queue. */
     boolean refusesNewQueues() {
         Long since = refusedAtNanos;
-        return since != null && System.nanoTime() - since < REFUSAL_NANOS;
+        return since != null && host.nanos() - since < REFUSAL_NANOS;
     }
 
     boolean hasReachedQuota() {

@@ -1,16 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
+
 /** Why the commit log of a broker must be checked before its offsets are used. Thread-safe. */
 final class LogDoubts {
 
     /** A replaced master learns that within seconds after it runs again. */
     private static final long RECENT_NANOS = 10_000_000_000L;
 
-    private volatile long endedAtNanos = System.nanoTime() - RECENT_NANOS;
+    private volatile long endedAtNanos;
     private volatile int absences;
     private volatile int checkedAbsences;
     private volatile boolean isSilent;
+
+    private final Host host;
+
+    LogDoubts(Host host) {
+        this.host = host;
+        this.endedAtNanos = host.nanos() - RECENT_NANOS;
+    }
 
     /** The next answer may come from another process. */
     synchronized void wasAway() {
@@ -29,7 +38,7 @@ final class LogDoubts {
     /** The master has answered requests that were sent after this number of absences. */
     void checked(int absencesBefore) {
         if (isAny()) {
-            endedAtNanos = System.nanoTime();
+            endedAtNanos = host.nanos();
         }
         checkedAbsences = absencesBefore;
         isSilent = false;
@@ -44,6 +53,6 @@ final class LogDoubts {
     }
 
     boolean wasAnyRecently() {
-        return isAny() || System.nanoTime() - endedAtNanos < RECENT_NANOS;
+        return isAny() || host.nanos() - endedAtNanos < RECENT_NANOS;
     }
 }

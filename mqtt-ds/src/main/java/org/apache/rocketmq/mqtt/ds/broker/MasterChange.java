@@ -60,8 +60,8 @@ record MasterChange(
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
         boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
-        long uptimeMillis = BrokerProgress.uptimeMillis(runtimeInfo);
-        if (uptimeMillis <= System.currentTimeMillis() - known.markedMillis()) {
+        long uptimeMillis = BrokerProgress.uptimeMillis(runtimeInfo, askedMillis);
+        if (uptimeMillis <= broker.host().millis() - known.markedMillis()) {
             return afterStart(term.bootMillis(), runtimeInfo, usesDLedger);
         }
         if (term.epoch() > 0 && term.epoch() < before.epoch()) {

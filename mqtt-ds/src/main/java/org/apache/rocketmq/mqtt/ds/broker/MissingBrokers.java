@@ -38,8 +38,8 @@ final class MissingBrokers {
                 Long sinceMillis = found.get(keyOf(broker));
                 if (sinceMillis != null) {
                     stored.add(broker);
-                    broker.missingFor(
-                            TimeUnit.MILLISECONDS.toNanos(Math.max(0, System.currentTimeMillis() - sinceMillis)));
+                    broker.missingFor(TimeUnit.MILLISECONDS.toNanos(
+                            Math.max(0, broker.host().millis() - sinceMillis)));
                 }
             }
         });
@@ -52,8 +52,7 @@ final class MissingBrokers {
         for (Broker broker : brokers.all()) {
             boolean hasMaster = broker.hasMaster();
             if (hasMaster == stored.contains(broker)) {
-                long sinceMillis =
-                        System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(broker.nanosSinceListed());
+                long sinceMillis = broker.host().millis() - TimeUnit.NANOSECONDS.toMillis(broker.nanosSinceListed());
                 changes.put(keyOf(broker), hasMaster ? ABSENT : sinceMillis);
                 isMissing.put(broker, !hasMaster);
             }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -65,7 +66,7 @@ record NameServerCalls(AsyncRemotingClient client) {
         Map<String, Map<Long, String>> servers = new HashMap<>();
         info.getBrokerAddrTable().forEach((name, data) -> {
             clusters.computeIfAbsent(data.getCluster(), each -> new HashSet<>()).add(name);
-            servers.put(name, Map.copyOf(data.getBrokerAddrs()));
+            servers.put(name, new TreeMap<>(data.getBrokerAddrs()));
         });
         Set<String> ownTopics = new HashSet<>(servers.keySet());
         info.getClusterAddrTable().keySet().forEach(name -> {

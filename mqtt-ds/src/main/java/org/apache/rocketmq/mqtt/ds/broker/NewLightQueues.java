@@ -76,7 +76,11 @@ final class NewLightQueues {
             long hash = DistinctNames.hash(queues, from, to);
             if (!known.contains(hash)) {
                 Waiting queue = new Waiting(
-                        queues.substring(from, to), hash, position, System.nanoTime(), new CompletableFuture<>());
+                        queues.substring(from, to),
+                        hash,
+                        position,
+                        broker.host().nanos(),
+                        new CompletableFuture<>());
                 all = all.thenCombine(queue.exists(), Boolean::logicalAnd);
                 add(queue);
             }
@@ -131,7 +135,7 @@ final class NewLightQueues {
     }
 
     private void onAnswers(List<Waiting> asked, Set<Waiting> found) {
-        long now = System.nanoTime();
+        long now = broker.host().nanos();
         boolean hasAll = found.size() == asked.size();
         List<Waiting> givenUp = new ArrayList<>(0);
         long pauseMillis;

@@ -22,7 +22,7 @@ final class OpenRequests {
     private int read;
     private int lastLate; // at least the number that is read
 
-    /** Something that waits for the server. All times are those of {@link System#nanoTime}. */
+    /** Something that waits for the server. All times are those of the monotonic clock. */
     static final class Pending {
 
         /** A patient request that is open counts as a time-out for the {@link DeadConnectionDetector} so often. */

@@ -52,7 +52,7 @@ public final class OwnMessageSkipper implements ConsumeQueue {
                 calls.sends().ownOffsetsIn(queue),
                 queue.broker(),
                 scheduler,
-                System::nanoTime);
+                calls.host()::nanos);
     }
 
     @Override

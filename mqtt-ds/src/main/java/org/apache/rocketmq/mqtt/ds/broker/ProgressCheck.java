@@ -55,7 +55,7 @@ final class ProgressCheck {
 
     /** A recall without a handle changes nothing, but waits in the broker's queue of sends until it is refused. */
     private CompletionStage<Outcome> check() {
-        long askedAtNanos = System.nanoTime();
+        long askedAtNanos = broker.host().nanos();
         CommandCustomHeader header = RequestHeaders.emptyRecall(topic);
         return calls.connections
                 .sends
@@ -71,7 +71,7 @@ final class ProgressCheck {
     }
 
     private CompletionStage<Outcome> afterSends(long askedAtNanos) {
-        long startedAtNanos = System.nanoTime();
+        long startedAtNanos = broker.host().nanos();
         return logEnd.send(false).thenCompose(asked -> {
             long mark = broker.logEndSince(startedAtNanos);
             BrokerProgress before = broker.progress();
@@ -131,7 +131,7 @@ final class ProgressCheck {
     }
 
     private boolean isStalledAt(long offset) {
-        long now = System.nanoTime();
+        long now = broker.host().nanos();
         if (stall == null || stall.offset() != offset) {
             stall = new Stall(offset, now);
         }

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 
 /**
  * The latest pulls for references, each of a <i>block</i> of {@value #SIZE} offsets of a consume queue. A burst mixes the
@@ -24,13 +26,18 @@ final class PulledBlocks {
             Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final Map<Block, CompletableFuture<EncodedMessages>> running = new ConcurrentHashMap<>();
-    private final Cache<Block, EncodedMessages> pulled = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(MOST_BYTES)
-            .<Block, EncodedMessages>weigher((block, messages) -> messages.bytes())
-            .expireAfterWrite(Duration.ofSeconds(10))
-            .softValues() // the cache expires only while it is used
-            .build();
+    private final Cache<Block, EncodedMessages> pulled;
+
+    PulledBlocks(Host host) {
+        pulled = CacheBuilder.newBuilder()
+                .ticker(new HostTicker(host))
+                .concurrencyLevel(1)
+                .maximumWeight(MOST_BYTES)
+                .<Block, EncodedMessages>weigher((block, messages) -> messages.bytes())
+                .expireAfterWrite(Duration.ofSeconds(10))
+                .softValues() // the cache expires only while it is used
+                .build();
+    }
 
     /** @param first a multiple of {@link #SIZE} */
     record Block(QueueAddress queue, long logGeneration, long first) {

@@ -8,12 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
-import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -84,14 +82,13 @@ final class QueueRebuildCheck {
 
     /** Each check stores another one: RocketMQ can replace a marker by an older one that it indexes with it. */
     private CompletionStage<Boolean> storeMarker(Broker broker, Run run) {
-        Map<String, String> properties = Map.of(
-                MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID(), MessageProperties.GATEWAY, "1");
+        Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
         return connections
                 .sends
                 .call(
                         broker.address(),
                         RequestCode.SEND_MESSAGE_V2,
-                        RequestHeaders.send(QUEUE, 0, 1, properties),
+                        RequestHeaders.send(QUEUE, 0, 1, properties, connections.host.millis()),
                         BODY,
                         BrokerCalls.HELD_PULL_GRACE_MILLIS) // a master may wait five seconds for its slaves
                 .thenCompose(response -> {

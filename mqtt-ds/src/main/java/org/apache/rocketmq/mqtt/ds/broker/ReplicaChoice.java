@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /** Which slaves of one broker get pulls: those that the master suggests, and not those that refuse. Thread-safe. */
@@ -21,23 +22,29 @@ final class ReplicaChoice {
     private final Map<Long, Long> refusedAtNanos = new ConcurrentHashMap<>(); // by the id of the slave
     private volatile Suggestion suggestion = new Suggestion(MixAll.MASTER_ID, 0);
 
+    private final Host host;
+
+    ReplicaChoice(Host host) {
+        this.host = host;
+    }
+
     /** The master suggested to read old messages from a slave, or from itself (0). */
     void suggest(long serverId) {
-        suggestion = new Suggestion(serverId, System.nanoTime());
+        suggestion = new Suggestion(serverId, host.nanos());
     }
 
     /** The slave that the master suggested recently; null if there is none. */
     @Nullable
     Replica suggested(BrokerServers servers) {
         Suggestion last = suggestion;
-        Replica slave = last.serverId() != MixAll.MASTER_ID && System.nanoTime() - last.atNanos() < SUGGESTION_NANOS
+        Replica slave = last.serverId() != MixAll.MASTER_ID && host.nanos() - last.atNanos() < SUGGESTION_NANOS
                 ? servers.slave(last.serverId())
                 : null;
         return slave == null || refuses(slave) ? null : slave;
     }
 
     void refused(Replica slave) {
-        refusedAtNanos.put(slave.id(), System.nanoTime());
+        refusedAtNanos.put(slave.id(), host.nanos());
     }
 
     void served(Replica slave) {
@@ -46,7 +53,7 @@ final class ReplicaChoice {
 
     boolean refuses(Replica slave) {
         Long at = refusedAtNanos.get(slave.id());
-        return at != null && System.nanoTime() - at < REFUSAL_NANOS;
+        return at != null && host.nanos() - at < REFUSAL_NANOS;
     }
 
     /** The first slave that has not refused recently; null if there is none. */

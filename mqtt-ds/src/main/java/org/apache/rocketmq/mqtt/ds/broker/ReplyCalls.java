@@ -29,7 +29,8 @@ public final class ReplyCalls {
                 .call(
                         broker.address(),
                         RequestCode.SEND_REPLY_MESSAGE_V2,
-                        RequestHeaders.send(replyTopic, 0, QUEUES_OF_REPLY_TOPIC, properties),
+                        RequestHeaders.send(
+                                replyTopic, 0, QUEUES_OF_REPLY_TOPIC, properties, connections.host.millis()),
                         body,
                         timeoutMillis)
                 .thenApply(response -> AsyncRemotingClient.isSuccess(response)

@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.rocketmq.common.TopicFilterType;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.sysflag.PullSysFlag;
 import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.mqtt.ds.capability.AccessRights;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.protocol.header.CreateTopicRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetMaxOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.GetTopicConfigRequestHeader;
@@ -26,9 +28,14 @@ final class RequestHeaders {
 
     private RequestHeaders() {}
 
+    /** The properties of a message that only tests a broker. Gateways do not deliver it. */
+    static Map<String, String> trialProperties(String uniqueKey) {
+        return new TreeMap<>(Map.of(MessageProperties.UNIQUE_KEY, uniqueKey, MessageProperties.GATEWAY, "1"));
+    }
+
     /** @param queuesOfNewTopic for brokers that create missing topics by themselves */
     static SendMessageRequestHeaderV2 send(
-            String topic, int queueId, int queuesOfNewTopic, Map<String, String> properties) {
+            String topic, int queueId, int queuesOfNewTopic, Map<String, String> properties, long nowMillis) {
         SendMessageRequestHeaderV2 header = new SendMessageRequestHeaderV2();
         header.setA(SEND_GROUP);
         header.setB(topic);
@@ -36,7 +43,7 @@ final class RequestHeaders {
         header.setD(queuesOfNewTopic);
         header.setE(queueId);
         header.setF(0);
-        header.setG(System.currentTimeMillis());
+        header.setG(nowMillis);
         header.setH(0);
         // A broker reads an empty field as null, and would then compute another signature.
         header.setI(properties.isEmpty() ? null : MessageDecoder.messageProperties2String(properties));
@@ -47,8 +54,8 @@ final class RequestHeaders {
     }
 
     /** The messages are in the body, each with its own properties. */
-    static SendMessageRequestHeaderV2 sendBatch(String topic, int queueId, int queuesOfNewTopic) {
-        SendMessageRequestHeaderV2 header = send(topic, queueId, queuesOfNewTopic, Map.of());
+    static SendMessageRequestHeaderV2 sendBatch(String topic, int queueId, int queuesOfNewTopic, long nowMillis) {
+        SendMessageRequestHeaderV2 header = send(topic, queueId, queuesOfNewTopic, Map.of(), nowMillis);
         header.setM(true);
         return header;
     }

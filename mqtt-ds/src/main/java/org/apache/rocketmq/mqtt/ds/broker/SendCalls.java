@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -37,11 +36,11 @@ public final class SendCalls {
 
     private final BrokerConnections connections;
     private final SendMonitor monitor;
-    private final Tallies tallies = new Tallies();
+    private final Tallies tallies;
     private final Map<Broker, NewLightQueues> newQueues = new ConcurrentHashMap<>();
     private final Map<QueueAddress, OwnOffsets> ownOffsets =
             new MapMaker().weakValues().makeMap();
-    private final LogThrottle rightTrials = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle rightTrials;
     private volatile @Nullable Function<Broker, NewLightQueues> newQueuesOf;
     private volatile Function<Broker, CompletionStage<Boolean>> trials =
             broker -> CompletableFuture.completedStage(true);
@@ -51,6 +50,8 @@ public final class SendCalls {
 
     SendCalls(BrokerConnections connections) {
         this.connections = connections;
+        this.tallies = new Tallies(connections.host);
+        this.rightTrials = LogThrottle.everyTenSeconds(connections.host::nanos);
         this.monitor = new SendMonitor(connections.unavailable);
     }
 
@@ -87,8 +88,7 @@ public final class SendCalls {
         if (queue == null) {
             return CompletableFuture.completedStage(true);
         }
-        Map<String, String> properties = Map.of(
-                MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID(), MessageProperties.GATEWAY, "1");
+        Map<String, String> properties = RequestHeaders.trialProperties(connections.keys.next());
         return send(queue, new Content(properties, TRIAL_BODY), timeoutMillis).thenApply(response -> {
             if (response.result() == SendResult.NOT_PERMITTED) {
                 connections.unavailable.leaveOut(queue.broker(), Failure.denied(response.detail()), response.detail());
@@ -120,8 +120,8 @@ public final class SendCalls {
 
     private CompletionStage<SendResponse> sendOne(
             QueueAddress queue, Map<String, String> properties, Payload body, long timeoutMillis) {
-        SendMessageRequestHeaderV2 header =
-                RequestHeaders.send(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, properties);
+        SendMessageRequestHeaderV2 header = RequestHeaders.send(
+                queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, properties, connections.host.millis());
         return call(queue.broker(), RequestCode.SEND_MESSAGE_V2, header, body.bytes(), timeoutMillis)
                 .thenApply(response -> responses(queue, response, 1).get(0));
     }
@@ -140,8 +140,8 @@ public final class SendCalls {
     public CompletionStage<List<SendResponse>> sendBatch(
             QueueAddress queue, List<Content> messages, long timeoutMillis) {
         Map<String, String> added = queue.broker().capabilities().sends().addedProperties();
-        SendMessageRequestHeaderV2 header =
-                RequestHeaders.sendBatch(queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC);
+        SendMessageRequestHeaderV2 header = RequestHeaders.sendBatch(
+                queue.topic(), queue.queueId(), QUEUES_OF_NEW_TOPIC, connections.host.millis());
         byte[] body = BatchBody.encode(messages, added);
         return call(queue.broker(), RequestCode.SEND_BATCH_MESSAGE, header, body, timeoutMillis)
                 .thenApply(response -> responses(queue, response, messages.size()));
@@ -152,7 +152,7 @@ public final class SendCalls {
         if (broker.mayRebuildQueues()) {
             return connections.hold(broker);
         }
-        long sentNanos = System.nanoTime();
+        long sentNanos = connections.host.nanos();
         String master = broker.address();
         CompletionStage<RemotingCommand> answer = connections
                 .send(broker, code, header, body, timeoutMillis)
@@ -162,7 +162,7 @@ public final class SendCalls {
                     }
                     if (fault == null) {
                         SendResult result = resultOf(broker, response);
-                        monitor.answered(broker, result, response.getRemark(), sentNanos, System.nanoTime());
+                        monitor.answered(broker, result, response.getRemark(), sentNanos, connections.host.nanos());
                         if (result == SendResult.NOT_PERMITTED && !broker.isLeftOut() && rightTrials.isDue(broker)) {
                             CompletionStage<Void> unused = tryRight(broker);
                         }
@@ -199,7 +199,7 @@ public final class SendCalls {
         }
         SendResponse last = responses.get(count - 1);
         if (last.position() != UNKNOWN_POSITION && last.queueOffset() >= 0) {
-            long now = System.nanoTime();
+            long now = connections.host.nanos();
             broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), now));
             OwnOffsets own = ownOffsets.get(queue);
             // Only reading shows that the log of such a broker has grown.

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.exception.RemotingSendRequestException;
@@ -35,6 +37,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private static final long PING_AFTER_MILLIS = 50;
 
+    private final Host host;
     private final String address;
     private final EventLoop loop;
     private final Owner owner;
@@ -56,7 +59,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
         void onAnswer(ServerConnection connection);
 
-        /** A request that waited since this time of {@link System#nanoTime} is late. */
+        /** A request that waited since this time of the monotonic clock is late. */
         void onSilence(ServerConnection connection, long sinceNanos);
 
         /** A request fails as late, and the server has not shown that it has read it. Comes before the failure. */
@@ -68,7 +71,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private record Unsent(RemotingCommand request, Pending pending) {}
 
-    ServerConnection(String address, EventLoop loop, Owner owner) {
+    ServerConnection(Host host, String address, EventLoop loop, Owner owner) {
+        this.host = host;
         this.address = address;
         this.loop = loop;
         this.owner = owner;
@@ -78,11 +82,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return loop;
     }
 
-    void open(Connector connector, Class<? extends Channel> type, SocketAddress server) {
+    void open(Connector connector, Supplier<Channel> sockets, SocketAddress server) {
         if (isEnded) {
             return;
         }
-        ChannelFuture connecting = connector.connect(loop, type, server, this);
+        ChannelFuture connecting = connector.connect(loop, sockets, server, this);
         Channel opened = connecting.channel();
         channel = opened;
         connecting.addListener(connected -> {
@@ -215,7 +219,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private void check() {
         isCheckPlanned = false;
-        long now = System.nanoTime();
+        long now = host.nanos();
         if (unsent != null && unsent.stream().anyMatch(each -> each.pending().isLate(now))) {
             end();
         }
@@ -236,6 +240,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        fail(cause);
+    }
+
+    void fail(Throwable cause) {
         LOG.debug("server={} connection failed", address, cause);
         fault = fault == null ? cause : fault;
         end();

@@ -2,13 +2,15 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import io.netty.channel.EventLoop;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,8 +20,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.topic.TopicValidator;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.OpenRequests.Pending;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.exception.RemotingConnectException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.rpc.TopicRequestHeader;
@@ -67,6 +71,8 @@ final class ServerLink implements ServerConnection.Owner {
      * @param onEnd is called once for each link, before its requests fail
      */
     record Shared(
+            Host host,
+            Network network,
             Connector connector,
             EventLoop thread,
             EventLoops loops,
@@ -93,16 +99,18 @@ final class ServerLink implements ServerConnection.Owner {
     ServerLink(String address, Shared shared) {
         this.address = address;
         this.shared = shared;
-        this.main = new ServerConnection(address, shared.thread(), this);
+        this.main = new ServerConnection(shared.host(), address, shared.thread(), this);
         main.run(this::open, () -> {}); // requests fail in the same way
     }
 
     private void open() {
         int colon = address.lastIndexOf(':');
         try {
-            SocketAddress server = InetSocketAddress.createUnresolved(
-                    address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-            main.open(shared.connector(), NioSocketChannel.class, server);
+            SocketAddress server = new InetSocketAddress(
+                    InetAddress.getByName(address.substring(0, colon)), Integer.parseInt(address.substring(colon + 1)));
+            main.open(shared.connector(), shared.network()::newSocket, server);
+        } catch (UnknownHostException e) {
+            main.fail(e);
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             LOG.warn("server={} is no address (expected: host:port): {}", address, e.toString());
             main.end();
@@ -152,8 +160,8 @@ final class ServerLink implements ServerConnection.Owner {
             return;
         }
         List<CompletableFuture<?>> read = new ArrayList<>();
-        for (OfLoop each : ofLoops.values()) {
-            Pending reading = new Pending(System.nanoTime(), pending.deadlineNanos, pending.isPatient);
+        for (OfLoop each : connectionsOfLoops()) {
+            Pending reading = new Pending(shared.host().nanos(), pending.deadlineNanos, pending.isPatient);
             each.connection.awaitReading(reading, () -> ping(each.connection));
             read.add(reading.answer);
         }
@@ -169,14 +177,21 @@ final class ServerLink implements ServerConnection.Owner {
                 });
     }
 
+    private List<OfLoop> connectionsOfLoops() {
+        return shared.loops().all().stream()
+                .map(ofLoops::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
     private void connect(EventLoop loop) {
         SocketAddress server = resolved;
         if (server != null) {
-            String name = address + '@' + System.identityHashCode(loop);
-            OfLoop own = new OfLoop(new ServerConnection(address, loop, this), name);
+            String name = address + '@' + shared.loops().all().indexOf(loop);
+            OfLoop own = new OfLoop(new ServerConnection(shared.host(), address, loop, this), name);
             ofLoops.put(loop, own);
             if (!isEnded.get()) { // read last: an end that comes later finds the connection
-                own.connection.open(shared.connector(), shared.loops().channel(), server);
+                own.connection.open(shared.connector(), shared.loops()::newSocket, server);
             }
         }
     }
@@ -213,7 +228,7 @@ final class ServerLink implements ServerConnection.Owner {
 
     /** Its answer shows how far the server has read, and its time-out that the connection is silent. */
     private void ping(ServerConnection connection) {
-        long now = System.nanoTime();
+        long now = shared.host().nanos();
         connection.send(shared.ping().apply(address, topic), new Pending(now, now + PING_NANOS, false));
     }
 
@@ -235,7 +250,9 @@ final class ServerLink implements ServerConnection.Owner {
 
     @Override
     public void onSilence(ServerConnection connection, long sinceNanos) {
-        if (!isEnded.get() && shared.deadConnections().timedOut(nameOf(connection), sinceNanos, System.nanoTime())) {
+        if (!isEnded.get()
+                && shared.deadConnections()
+                        .timedOut(nameOf(connection), sinceNanos, shared.host().nanos())) {
             LOG.warn("{} does not answer, reconnecting", address);
             end();
         }
@@ -271,7 +288,7 @@ final class ServerLink implements ServerConnection.Owner {
         if (isEnded.compareAndSet(false, true)) {
             shared.onEnd().accept(this);
             main.close();
-            ofLoops.values().forEach(each -> each.connection.close());
+            connectionsOfLoops().forEach(each -> each.connection.close());
         }
     }
 }

@@ -12,14 +12,16 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Tally;
+import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +44,15 @@ final class Tallies {
 
     private static final int BYTES_PER_QUEUE = 512;
 
-    private final LoadingCache<Key, Counter> counters = CacheBuilder.newBuilder()
-            .maximumSize(Runtime.getRuntime().maxMemory() / 64 / BYTES_PER_QUEUE)
-            .expireAfterAccess(Duration.ofMinutes(5))
-            .build(CacheLoader.from(Counter::new));
+    private final LoadingCache<Key, Counter> counters;
+
+    Tallies(Host host) {
+        counters = CacheBuilder.newBuilder()
+                .ticker(new HostTicker(host))
+                .maximumSize(Runtime.getRuntime().maxMemory() / 64 / BYTES_PER_QUEUE)
+                .expireAfterAccess(Duration.ofMinutes(5))
+                .build(CacheLoader.from(() -> new Counter(host.random())));
+    }
 
     /** A broker that was away may have lost counted entries, and have others in their place. */
     private record Key(Broker broker, int absences, long logGeneration, String queue) {}
@@ -109,13 +116,19 @@ final class Tallies {
         /** Entries by log offset that an open send may precede. They wait for at most its time-out. */
         private final NavigableMap<Long, Lifetimes> waiting = new TreeMap<>();
 
-        private Tally tally = newTally();
+        private final RandomGenerator random;
+        private Tally tally;
         private long writtenEntries;
         private long latestLogOffset = -1;
         private int behindLatestExpiry;
 
-        private static Tally newTally() {
-            return new Tally(ThreadLocalRandom.current().nextLong(Long.MAX_VALUE), 0, 0, Lifetimes.NO_MESSAGES);
+        Counter(RandomGenerator random) {
+            this.random = random;
+            this.tally = newTally();
+        }
+
+        private Tally newTally() {
+            return new Tally(random.nextLong(Long.MAX_VALUE), 0, 0, Lifetimes.NO_MESSAGES);
         }
 
         synchronized @Nullable Tally takeIfDue(int entriesPerTally) {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -82,7 +83,7 @@ public final class TopicRoutes {
                 listed().stream().filter(topic -> !latest.contains(topic)).toList();
         Set<String> all = new HashSet<>(latest);
         all.addAll(lacking);
-        listed = Set.copyOf(all);
+        listed = Collections.unmodifiableSet(all);
         return lacking;
     }
 
@@ -110,7 +111,7 @@ public final class TopicRoutes {
     private synchronized void removeListed(Set<String> gone) {
         Set<String> rest = new HashSet<>(listed());
         rest.removeAll(gone);
-        listed = Set.copyOf(rest);
+        listed = Collections.unmodifiableSet(rest);
     }
 
     /** Whether each broker says that it lacks the topic. False while one is away. */

@@ -25,6 +25,11 @@ public final class TrialCalls {
         this.client = client;
     }
 
+    /** For the names of the topic and the queue of one trial. */
+    public String newId() {
+        return client.host().newUuid().toString().substring(0, 8);
+    }
+
     /** Succeeds if the broker has the topic. Requires the right GET. */
     public CompletionStage<TrialResult> findTopic(String address, String topic) {
         return result(
@@ -82,8 +87,12 @@ public final class TrialCalls {
     }
 
     private CompletionStage<TrialResult> sendToNoQueue(String address, int code, String topic) {
-        SendMessageRequestHeaderV2 header =
-                RequestHeaders.send(topic, NO_QUEUE, 1, Map.of(MessageProperties.GATEWAY, "1"));
+        SendMessageRequestHeaderV2 header = RequestHeaders.send(
+                topic,
+                NO_QUEUE,
+                1,
+                Map.of(MessageProperties.GATEWAY, "1"),
+                client.host().millis());
         header.setC(topic); // without a model, the broker does not create a missing topic
         return allowed(client.call(address, code, header, new byte[1], AsyncRemotingClient.TIMEOUT_MILLIS));
     }

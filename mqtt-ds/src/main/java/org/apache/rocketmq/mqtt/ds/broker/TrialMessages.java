@@ -10,10 +10,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.ds.capability.TrialResult;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.internal.UniqueKeys;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -30,8 +30,9 @@ public final class TrialMessages {
     private final String address;
     private final String topic;
     private final String lightQueue;
-    private final String key = MessageClientIDSetter.createUniqID();
-    private final byte[] body = ("check " + key).getBytes(StandardCharsets.UTF_8);
+    private final UniqueKeys keys;
+    private final String key;
+    private final byte[] body;
 
     // of the last send
     private long queueOffset;
@@ -42,27 +43,29 @@ public final class TrialMessages {
         this.address = address;
         this.topic = topic;
         this.lightQueue = lightQueue;
+        this.keys = new UniqueKeys(client.host());
+        this.key = keys.next();
+        this.body = ("check " + key).getBytes(StandardCharsets.UTF_8);
     }
 
     public CompletionStage<TrialResult> send() {
-        Map<String, String> properties = new HashMap<>(properties(key));
+        Map<String, String> properties = new HashMap<>(RequestHeaders.trialProperties(key));
         properties.put(MessageProperties.DISPATCH_LIST, lightQueue);
-        return store(RequestCode.SEND_MESSAGE_V2, RequestHeaders.send(topic, 0, 1, properties), body);
+        return store(
+                RequestCode.SEND_MESSAGE_V2,
+                RequestHeaders.send(topic, 0, 1, properties, client.host().millis()),
+                body);
     }
 
     public CompletionStage<TrialResult> sendBatch() {
-        List<SendCalls.Content> batch = Stream.generate(MessageClientIDSetter::createUniqID)
+        List<SendCalls.Content> batch = Stream.generate(keys::next)
                 .limit(2)
-                .map(each -> new SendCalls.Content(properties(each), Payload.of(body)))
+                .map(each -> new SendCalls.Content(RequestHeaders.trialProperties(each), Payload.of(body)))
                 .toList();
         return store(
                 RequestCode.SEND_BATCH_MESSAGE,
-                RequestHeaders.sendBatch(topic, 0, 1),
+                RequestHeaders.sendBatch(topic, 0, 1, client.host().millis()),
                 BatchBody.encode(batch, Map.of()));
-    }
-
-    private static Map<String, String> properties(String uniqueKey) {
-        return Map.of(MessageProperties.UNIQUE_KEY, uniqueKey, MessageProperties.GATEWAY, "1");
     }
 
     private CompletionStage<TrialResult> store(int code, CommandCustomHeader header, byte[] content) {

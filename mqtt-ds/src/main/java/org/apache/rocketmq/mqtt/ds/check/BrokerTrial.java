@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.check;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -36,8 +35,8 @@ final class BrokerTrial {
     private final BrokerFacts facts;
     private final List<BrokerFacts> slaves;
     private final String address;
-    private final String id = UUID.randomUUID().toString().substring(0, 8);
-    private final String lightQueue = "%LMQ%mqtt-check-" + id;
+    private final String id;
+    private final String lightQueue;
     private final TrialRows rows = new TrialRows();
 
     /** @param slaves of the same broker */
@@ -48,6 +47,8 @@ final class BrokerTrial {
             BrokerFacts facts,
             List<BrokerFacts> slaves) {
         this.calls = calls;
+        this.id = calls.newId();
+        this.lightQueue = "%LMQ%mqtt-check-" + id;
         this.nameServers = List.copyOf(nameServers);
         this.settings = settings;
         this.facts = facts;

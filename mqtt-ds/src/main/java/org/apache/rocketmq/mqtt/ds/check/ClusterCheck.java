@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.StoreSettings;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 import org.apache.rocketmq.mqtt.ds.check.Report.Section;
 import org.apache.rocketmq.mqtt.ds.check.Report.Step;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 
 /** Checks all brokers of a cluster with the settings of a gateway. One thread uses it, and waits for the brokers. */
 public final class ClusterCheck {
@@ -55,13 +57,19 @@ public final class ClusterCheck {
      * @param warnings about the configuration, by key
      */
     public static Result run(
-            StoreSettings store, String nameServerSetting, Map<String, String> warnings, PrintStream out) {
-        NameServers nameServers = NameServers.ask(store.nameServers(), store.access());
+            Host host,
+            Network network,
+            StoreSettings store,
+            String nameServerSetting,
+            Map<String, String> warnings,
+            PrintStream out) {
+        NameServers nameServers = NameServers.ask(host, network, store.nameServers(), store.access());
         if (nameServers.servers().isEmpty()) {
             out.println(nameServers.describeProblem(nameServerSetting));
             return Result.UNREACHABLE;
         }
-        try (ClusterInspection inspection = new ClusterInspection(nameServers.answering(), store.access())) {
+        try (ClusterInspection inspection =
+                new ClusterInspection(host, network, nameServers.answering(), store.access())) {
             Report report = new ClusterCheck(store, nameServers, inspection).report(warnings);
             report.lines().forEach(out::println);
             out.flush();

@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.check.Report.Row;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 
 /** The brokers that each name server knows. A gateway may ask any of them, so all must know the same brokers. */
 final class NameServers {
@@ -28,10 +30,10 @@ final class NameServers {
         this.cluster = cluster;
     }
 
-    static NameServers ask(List<String> addresses, ClusterAccess access) {
+    static NameServers ask(Host host, Network network, List<String> addresses, ClusterAccess access) {
         NameServers asked = new NameServers(access.cluster());
         for (String address : addresses) {
-            try (ClusterInspection one = new ClusterInspection(List.of(address), access)) {
+            try (ClusterInspection one = new ClusterInspection(host, network, List.of(address), access)) {
                 asked.add(address, Answers.to(one::servers));
             } catch (GatewayException e) {
                 asked.silent.put(address, String.valueOf(e.getMessage()));

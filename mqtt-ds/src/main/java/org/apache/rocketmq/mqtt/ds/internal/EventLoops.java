@@ -4,12 +4,13 @@ package org.apache.rocketmq.mqtt.ds.internal;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -20,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoops {
 
     private volatile EventLoop[] loops = {};
-    private volatile Class<? extends Channel> channel = NioSocketChannel.class;
+    private volatile @Nullable Supplier<? extends Channel> sockets;
 
     /**
      * @param group must run until the data server is closed
-     * @param type of the connections that its loops can serve
+     * @param newSocket makes the sockets that its loops can serve
      */
-    public void use(EventLoopGroup group, Class<? extends Channel> type) {
+    public void use(EventLoopGroup group, Supplier<? extends Channel> newSocket) {
         List<EventLoop> all = new ArrayList<>();
         group.forEach(loop -> all.add((EventLoop) loop));
-        channel = type;
+        sockets = newSocket;
         loops = all.toArray(EventLoop[]::new);
     }
 
@@ -43,8 +44,14 @@ public final class EventLoops {
         return null;
     }
 
-    public Class<? extends Channel> channel() {
-        return channel;
+    /** Always in the same order. */
+    public List<EventLoop> all() {
+        return List.of(loops);
+    }
+
+    /** A socket for one of the loops. */
+    public Channel newSocket() {
+        return Objects.requireNonNull(sockets).get();
     }
 
     /** Runs a task when the current loop has handled all input that is there; on any other thread, at once. */

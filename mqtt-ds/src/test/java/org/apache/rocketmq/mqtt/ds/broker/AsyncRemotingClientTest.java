@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -21,8 +23,8 @@ final class AsyncRemotingClientTest {
 
     private final ScriptedServer server = new ScriptedServer().endsAt(1);
     private final List<String> closed = new CopyOnWriteArrayList<>();
-    private final AsyncRemotingClient client =
-            new AsyncRemotingClient(List.of(server.address()), TestSettings.OPEN, closed::add);
+    private final AsyncRemotingClient client = new AsyncRemotingClient(
+            Host.system(), Network.system(), List.of(server.address()), TestSettings.OPEN, closed::add);
 
     @AfterEach
     void close() {

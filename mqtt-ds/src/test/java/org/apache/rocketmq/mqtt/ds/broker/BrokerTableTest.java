@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -24,7 +25,7 @@ final class BrokerTableTest {
     private static final String ADDRESS = "127.0.0.1:1";
 
     private final InMemoryMetadata bookmarks = new InMemoryMetadata(new InMemoryRoutes());
-    private final BrokerTable table = new BrokerTable(new CommitLogStateStore(bookmarks));
+    private final BrokerTable table = new BrokerTable(Host.system(), new CommitLogStateStore(bookmarks));
 
     @Test
     void keepsABrokerThatIsNotListedAnyMore() {
@@ -127,7 +128,7 @@ final class BrokerTableTest {
                 .isCompleted();
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);
         assertThat(store.load().toCompletableFuture()).isCompleted();
-        BrokerTable restored = new BrokerTable(store);
+        BrokerTable restored = new BrokerTable(Host.system(), store);
         restored.restore();
         return restored;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +82,7 @@ final class BrokerTest {
         Brokers.endsAt(broker, 700);
         long inSecondGeneration = broker.positionOf(650);
 
-        Broker restored = new Broker("broker-a", "127.0.0.1:1", broker.commitLog());
+        Broker restored = new Broker(Host.system(), "broker-a", "127.0.0.1:1", broker.commitLog());
 
         assertThat(restored.isSuspect()).isTrue();
         assertThat(restored.positionOf(650)).isEqualTo(inSecondGeneration).isGreaterThan(old);

@@ -4,21 +4,23 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.jspecify.annotations.Nullable;
 
 /** Brokers without a server, for tests. */
 public final class Brokers {
     /** Never closed. A static field, since RocketMQ's client reports a leak if it is garbage collected. */
-    private static final AsyncRemotingClient NOT_CONNECTED =
-            new AsyncRemotingClient(List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
+    private static final AsyncRemotingClient NOT_CONNECTED = new AsyncRemotingClient(
+            Host.system(), Network.system(), List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
 
     private Brokers() {}
 
     public static Broker named(String name) {
-        return new Broker(name, "127.0.0.1:1", null);
+        return new Broker(Host.system(), name, "127.0.0.1:1", null);
     }
 
     /** A broker that first reported this end of its commit log. */
@@ -96,14 +98,14 @@ public final class Brokers {
 
     /** Reads the ends of commit logs from servers. */
     public static final class Ends implements AutoCloseable {
-        private final AsyncRemotingClient client =
-                new AsyncRemotingClient(List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
+        private final AsyncRemotingClient client = new AsyncRemotingClient(
+                Host.system(), Network.system(), List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
         private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
                 client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()));
 
         public long of(String address) {
             return Long.parseLong(calls.admin()
-                    .runtimeInfo(new Broker("asked", address, null))
+                    .runtimeInfo(new Broker(Host.system(), "asked", address, null))
                     .toCompletableFuture()
                     .join()
                     .getOrDefault("commitLogMaxOffset", "-1"));

@@ -7,11 +7,13 @@ import static org.awaitility.Awaitility.await;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
 import org.apache.rocketmq.mqtt.ds.capability.Requirement;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedRocketMq;
 import org.apache.rocketmq.mqtt.embedded.SharedRocketMq;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,8 @@ final class ClusterInspectionTest {
     @Test
     void findsNoProblemOnABrokerWithLightQueues() throws Exception {
         EmbeddedRocketMq rocketMq = SharedRocketMq.get();
-        try (ClusterInspection cluster = new ClusterInspection(List.of(rocketMq.namesrvAddr()), TestSettings.OPEN)) {
+        try (ClusterInspection cluster = new ClusterInspection(
+                Host.system(), Network.system(), List.of(rocketMq.namesrvAddr()), TestSettings.OPEN)) {
             List<Server> servers = done(cluster.servers());
             assertThat(servers)
                     .containsExactly(new Server("DefaultCluster", rocketMq.brokerName(), 0, rocketMq.brokerAddr()));

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -205,7 +206,7 @@ final class CommitLogStateStoreTest {
     private Broker restored() {
         CommitLogStateStore store = new CommitLogStateStore(bookmarks);
         done(store.load());
-        return new Broker(broker.name(), "127.0.0.1:1", store.find(broker.name()));
+        return new Broker(Host.system(), broker.name(), "127.0.0.1:1", store.find(broker.name()));
     }
 
     private static void done(CompletionStage<?> stage) {

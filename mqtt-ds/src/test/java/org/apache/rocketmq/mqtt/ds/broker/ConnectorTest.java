@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess.Tls;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,7 +20,11 @@ final class ConnectorTest {
         Tls tls = new Tls(true, "", certificate, folder.resolve("gateway.key").toString());
 
         assertThatThrownBy(() -> new AsyncRemotingClient(
-                        List.of("127.0.0.1:1"), new ClusterAccess("", "", "", tls), address -> {}))
+                        Host.system(),
+                        Network.system(),
+                        List.of("127.0.0.1:1"),
+                        new ClusterAccess("", "", "", tls),
+                        address -> {}))
                 .isInstanceOf(GatewayException.class)
                 .hasMessageContaining(certificate);
     }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ final class IndexLagTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    private final QueueAddress queue = new QueueAddress(new Broker("broker-a", "", null), "parent", 0);
+    private final QueueAddress queue = new QueueAddress(new Broker(Host.system(), "broker-a", "", null), "parent", 0);
     private final Target first = new Target(1_000, queue, 100, 0);
     private final IndexLag index = new IndexLag();
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -21,6 +22,7 @@ import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -41,8 +43,8 @@ final class LightQueueCallsTest {
 
     private final ScriptedServer master = new ScriptedServer();
     private final ScriptedServer slave = new ScriptedServer();
-    private final AsyncRemotingClient client =
-            new AsyncRemotingClient(List.of(master.address()), TestSettings.OPEN, address -> {});
+    private final AsyncRemotingClient client = new AsyncRemotingClient(
+            Host.system(), Network.system(), List.of(master.address()), TestSettings.OPEN, address -> {});
     private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
             client,
             client,
@@ -50,7 +52,7 @@ final class LightQueueCallsTest {
             Brokers.unavailable(),
             new CountingMeters()));
     private final AtomicLong nanos = new AtomicLong();
-    private final Broker broker = new Broker("broker-a", master.address(), null);
+    private final Broker broker = new Broker(Host.system(), "broker-a", master.address(), null);
 
     @BeforeEach
     void start() {

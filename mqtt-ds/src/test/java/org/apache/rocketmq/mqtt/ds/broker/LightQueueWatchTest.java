@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -197,7 +198,7 @@ final class LightQueueWatchTest {
         assertThatThrownBy(() -> done(send(cluster, "%LMQ%a"))).hasMessageContaining("stands still");
         assertThat(broker.problems()).extracting(BrokerProblem::cause).contains(Cause.INDEX_STALLED);
         assertThat(cluster.delivers()).isFalse();
-        Broker other = new Broker("broker-b", "127.0.0.1:1", null);
+        Broker other = new Broker(Host.system(), "broker-b", "127.0.0.1:1", null);
         TopicQueues queues = TopicQueues.of(TOPIC, List.of(broker, other), 1);
         assertThat(IntStream.range(0, 20).mapToObj(queues::home)).containsOnly(new QueueAddress(other, TOPIC, 0));
 

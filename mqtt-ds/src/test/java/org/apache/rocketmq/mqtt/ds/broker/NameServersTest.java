@@ -4,7 +4,9 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +41,8 @@ final class NameServersTest {
     }
 
     private static AsyncRemotingClient clientTo(String... nameServers) {
-        AsyncRemotingClient client = new AsyncRemotingClient(List.of(nameServers), TestSettings.OPEN, address -> {});
+        AsyncRemotingClient client = new AsyncRemotingClient(
+                Host.system(), Network.system(), List.of(nameServers), TestSettings.OPEN, address -> {});
         return client;
     }
 

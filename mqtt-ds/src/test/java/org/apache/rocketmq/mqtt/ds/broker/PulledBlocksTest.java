@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.PulledBlocks.Block;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ final class PulledBlocksTest {
     private static final int MESSAGE_BYTES = 40;
 
     private final Broker broker = Brokers.knownTo(9_000_000);
-    private final PulledBlocks blocks = new PulledBlocks();
+    private final PulledBlocks blocks = new PulledBlocks(Host.system());
     private final List<CompletableFuture<EncodedMessages>> pulls = new ArrayList<>();
 
     @Test

@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.AfterEach;
@@ -41,8 +43,9 @@ final class ServerLinkTest {
 
     private AsyncRemotingClient client(long idleMillis) {
         EventLoops loops = new EventLoops();
-        loops.use(group, NioSocketChannel.class);
-        return new AsyncRemotingClient(List.of(address), TestSettings.OPEN, loops, idleMillis, closed::add);
+        loops.use(group, NioSocketChannel::new);
+        return new AsyncRemotingClient(
+                Host.system(), Network.system(), List.of(address), TestSettings.OPEN, loops, idleMillis, closed::add);
     }
 
     @AfterEach

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Test;
 
 final class SharedPullsTest {
-    private final QueueAddress queue = new QueueAddress(new Broker("a", "master", null), "topic", 0);
+    private final QueueAddress queue = new QueueAddress(new Broker(Host.system(), "a", "master", null), "topic", 0);
     private final SharedPulls pulls = new SharedPulls();
     private final List<CompletableFuture<RemotingCommand>> sent = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -23,7 +24,7 @@ final class TalliesTest {
 
     private static final String QUEUE = "%LMQ%a";
 
-    private final Tallies tallies = new Tallies();
+    private final Tallies tallies = new Tallies(Host.system());
     private final Broker broker = Brokers.knownTo(0);
     private final List<Tally> written = new ArrayList<>();
     private long position;

@@ -53,7 +53,7 @@ final class MemoryLightQueues {
         String names = properties.getOrDefault(MessageConst.PROPERTY_INNER_MULTI_DISPATCH, "");
         for (String name : names.split(",", -1)) {
             List<byte[]> queue = queues.computeIfAbsent(name, missing -> new ArrayList<>());
-            queue.add(encode(request.getB(), properties, body, queue.size()));
+            queue.add(encode(request.getB(), properties, body, queue.size(), request.getG()));
             HeldPull pull = held.remove(name);
             if (pull != null) {
                 pull.answer.send(read(pull.request));
@@ -67,7 +67,7 @@ final class MemoryLightQueues {
         return RemotingCommand.createResponseCommandWithHeader(ResponseCode.SUCCESS, stored);
     }
 
-    private byte[] encode(String topic, Map<String, String> properties, byte[] body, long offset) {
+    private byte[] encode(String topic, Map<String, String> properties, byte[] body, long offset, long millis) {
         MessageExt message = new MessageExt();
         message.setTopic(topic);
         message.setBody(body);
@@ -76,7 +76,7 @@ final class MemoryLightQueues {
         message.setCommitLogOffset(commitLogEnd);
         message.setBornHost(HOST);
         message.setStoreHost(HOST);
-        message.setStoreTimestamp(System.currentTimeMillis());
+        message.setStoreTimestamp(millis);
         try {
             return MessageDecoder.encode(message, false);
         } catch (Exception e) { // declared for compression

@@ -11,9 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.remoting.exception.RemotingCommandException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
@@ -43,18 +44,26 @@ public final class MemoryRocketMq implements AutoCloseable {
     private static final String CLUSTER = "memory";
     private static final String BROKER = "memory";
 
+    private final Host host;
     private final ServerSocket server;
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final MemoryLightQueues queues = new MemoryLightQueues();
 
-    public MemoryRocketMq() throws IOException {
+    public MemoryRocketMq(Host host) throws IOException {
+        this.host = host;
         server = new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
-        DaemonThreads.named("memory-rocketmq").newThread(this::accept).start();
+        runOnNewThread(this::accept);
     }
 
     /** {@code host:port} of the name server. */
     public String address() {
         return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    private void runOnNewThread(Runnable task) {
+        ExecutorService thread = host.newPool("memory-rocketmq", 1, 1);
+        thread.execute(task);
+        thread.shutdown();
     }
 
     private void accept() {
@@ -63,9 +72,7 @@ public final class MemoryRocketMq implements AutoCloseable {
                 Socket connection = server.accept();
                 connections.add(connection);
                 connection.setTcpNoDelay(true);
-                DaemonThreads.named("memory-rocketmq")
-                        .newThread(() -> serve(connection))
-                        .start();
+                runOnNewThread(() -> serve(connection));
             }
         } catch (IOException e) {
             LOG.debug("no further connections", e); // closed
