@@ -13,6 +13,7 @@ import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.AccessCopy;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
@@ -71,7 +72,7 @@ final class AccessControl {
     static AuthenticatorChain authenticators(
             AccessSettings access, AccessFeed feed, Consumer<Predicate<String>> onUsersChanged, Meters meters) {
         StoredUsers stored = StoredUsers.of(feed, onUsersChanged);
-        AuthenticatorChain chain = new AuthenticatorChain(meters, feed::whenCurrent);
+        AuthenticatorChain chain = new AuthenticatorChain(Host.system(), meters, feed::whenCurrent);
         // reads changed files of the authenticators, which may block
         ThreadScheduler scheduler = chain.own(new ThreadScheduler("mqtt-auth-files"));
         try {
@@ -96,13 +97,16 @@ final class AccessControl {
         if (method instanceof AccessSettings.Hmac hmac) {
             chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
         } else if (method instanceof AccessSettings.Users users) {
-            chain.then("file", new FileAuthenticator(users.settings(), stored, isLast, scheduler, meters), true);
+            chain.then(
+                    "file",
+                    new FileAuthenticator(Host.system(), users.settings(), stored, isLast, scheduler, meters),
+                    true);
         } else if (method instanceof AccessSettings.Jwt jwt) {
-            chain.then("jwt", new JwtAuthenticator(jwt.settings(), scheduler, meters), true);
+            chain.then("jwt", new JwtAuthenticator(Host.system(), jwt.settings(), scheduler, meters), true);
         } else if (method instanceof AccessSettings.Certificate certificate) {
-            chain.then("x509", new X509Authenticator(certificate.name(), certificate.as()), false);
+            chain.then("x509", new X509Authenticator(certificate.name(), certificate.as(), Host.system()), false);
         } else if (method instanceof AccessSettings.Http http) {
-            chain.then("http", new HttpAuthenticator(http.settings(), meters), true);
+            chain.then("http", new HttpAuthenticator(Host.system(), http.settings(), meters), true);
         } else if (method instanceof AccessSettings.Own own) {
             chain.then("plugin", Plugin.load(own, Authenticator.class), false);
         } else if (method instanceof AccessSettings.Anonymous) {

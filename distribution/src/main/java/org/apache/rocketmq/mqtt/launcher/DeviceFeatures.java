@@ -83,7 +83,7 @@ final class DeviceFeatures {
 
         ReplyProofs replies = new ReplyProofs(() -> parts.gateways.nodes().allSupport(Feature.FLEETS), parts.host);
         LateChecks rights = new LateChecks(
-                new Permissions(limits, access.authorizer(), replies, access.events(), parts.meters),
+                new Permissions(Host.system(), limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),
                 parts.meters);
         Receipts none = DevicePorts.NONE.receipts();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.report.AccessSource;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
@@ -48,7 +49,8 @@ record FileUsers(Path path, Supplier<Optional<Users>> inUse, Runnable reload) im
                 : Optional.of(stored)
                         .filter(value -> !value.equals(AccessStore.REVOKED))
                         .map(PasswordHash::parse);
-        PasswordHash hash = Users.hashFor(password.getBytes(StandardCharsets.UTF_8), isForScram, present.orElse(null));
+        PasswordHash hash = Users.hashFor(
+                Host.system(), password.getBytes(StandardCharsets.UTF_8), isForScram, present.orElse(null));
         Users.check(name, hash);
         return hash.text();
     }

@@ -9,9 +9,11 @@ import java.security.Security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.launcher.admin.AdminServer;
 import org.apache.rocketmq.mqtt.launcher.config.FrontProcessSettings;
@@ -39,7 +41,7 @@ public final class FrontMain implements Launch.Part {
         ConnectSettings clients = settings.front().clients();
         this.settings = settings;
         this.meters = meters;
-        this.front = new Front(settings.front(), meters);
+        this.front = new Front(Host.system(), Network.system(), settings.front(), meters);
         this.readiness =
                 new FrontReadiness(front::readyGateways, clients.restarts().moveTimeout(), System::nanoTime);
         try {

@@ -57,8 +57,8 @@ import org.apache.rocketmq.mqtt.common.runtime.Stalls;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ClientLimits;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.access.LoginAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.access.TopicLimits;
@@ -222,7 +222,7 @@ class GatewayBeans {
 
     @Bean(destroyMethod = "close")
     ClientLoops clientLoops(Settings settings) {
-        return new ClientLoops(settings.connect());
+        return new ClientLoops(Host.system(), Network.system(), settings.connect());
     }
 
     /** Null if {@code storeClass} replaces RocketMQ. */
@@ -247,7 +247,7 @@ class GatewayBeans {
         DataServer server = new DataServer(settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
-        server.eventLoops().use(clientLoops.group(), SocketIo::newSocket);
+        server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
         settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout()));
@@ -583,7 +583,7 @@ class GatewayBeans {
         if (!forAmqp.isEmpty()) {
             AmqpSettings amqp = new AmqpSettings(
                     settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
-            server.serve(forAmqp, new AmqpProtocol(amqp, bookmarks, metadata.clients(), ports.meters()));
+            server.serve(forAmqp, new AmqpProtocol(Host.system(), amqp, bookmarks, metadata.clients(), ports.meters()));
         }
         Listening.start(server, settings);
         return server;

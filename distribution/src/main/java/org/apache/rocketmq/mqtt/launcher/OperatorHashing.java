@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.launcher;
 
 import java.nio.charset.StandardCharsets;
 import org.apache.rocketmq.mqtt.api.signin.PasswordHashing;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 
 /** Hashes the passwords of operators like those of devices. */
@@ -10,7 +11,8 @@ final class OperatorHashing implements PasswordHashing {
 
     @Override
     public String hash(String password) {
-        return PasswordHash.of(password.getBytes(StandardCharsets.UTF_8)).text();
+        return PasswordHash.of(Host.system(), password.getBytes(StandardCharsets.UTF_8))
+                .text();
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.Callable;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
@@ -74,7 +75,8 @@ final class PasswdMain implements Callable<Integer> {
 
     private String setPassword() throws IOException {
         byte[] password = fromInput ? passwordOfInput() : passwordOfTerminal();
-        PasswordHash hash = forScram ? PasswordHash.ofScram(password) : PasswordHash.of(password);
+        PasswordHash hash =
+                forScram ? PasswordHash.ofScram(Host.system(), password) : PasswordHash.of(Host.system(), password);
         Arrays.fill(password, (byte) 0);
         return passOn(new UsersFile(path).put(user, hash)) ? "has a new password" : "added";
     }

@@ -2,11 +2,13 @@
 package org.apache.rocketmq.mqtt.launcher;
 
 import java.net.InetSocketAddress;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.NoPeers;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.peer.PeerConnections;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.launcher.config.Settings;
@@ -20,8 +22,9 @@ final class Peering implements AutoCloseable {
 
     Peering(Settings settings, Meters meters) {
         this.settings = settings;
-        this.links =
-                settings.peers().map(set -> new PeerConnections(set, meters)).orElse(null);
+        this.links = settings.peers()
+                .map(set -> new PeerConnections(Host.system(), Network.system(), set, meters))
+                .orElse(null);
     }
 
     /**

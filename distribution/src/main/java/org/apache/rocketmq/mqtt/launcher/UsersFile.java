@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
 import org.apache.rocketmq.mqtt.common.file.FileText;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.apache.rocketmq.mqtt.cs.auth.Users;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ final class UsersFile {
 
     /** Adds a user or changes a password. @return whether the user existed */
     boolean put(String user, byte[] password) throws IOException {
-        return put(user, PasswordHash.of(password));
+        return put(user, PasswordHash.of(Host.system(), password));
     }
 
     /** Adds a user or changes a password. @return whether the user existed */

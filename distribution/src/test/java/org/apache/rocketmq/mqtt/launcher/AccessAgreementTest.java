@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.access.Tokens;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -49,7 +50,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AccessAgreementTest {
     private static final int CHANGES = 1_000;
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
-    private static final String HASH = PasswordHash.ofScram(new byte[] {1}).text();
+    private static final String HASH =
+            PasswordHash.ofScram(Host.system(), new byte[] {1}).text();
     private static final Authorizer.Person CLIENT = new Authorizer.Person(new ClientId("c"), "", "192.0.2.1");
 
     private final MemoryAccessStore metadata = new MemoryAccessStore();
@@ -72,6 +74,7 @@ final class AccessAgreementTest {
         final Authorizer rules = AccessControl.authorizer(
                 new AclChoice(Optional.empty(), false, Optional.empty()), feed, scheduler, new CountingMeters());
         final FileAuthenticator logins = new FileAuthenticator(
+                Host.system(),
                 new FileAuthenticator.Settings(folder.resolve("users"), 1, ""),
                 StoredUsers.of(feed, names -> {}),
                 false,

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @SuppressWarnings("try") // a relay only has to be open
 final class PasswdRelayTest {
-    private static final PasswordHash HASH = PasswordHash.ofScram("new".getBytes(StandardCharsets.UTF_8));
+    private static final PasswordHash HASH =
+            PasswordHash.ofScram(Host.system(), "new".getBytes(StandardCharsets.UTF_8));
 
     private final MemoryAccessStore store = new MemoryAccessStore();
     private Path home;

@@ -8,6 +8,7 @@ import org.apache.rocketmq.mqtt.amqp.codec.FrameDecoder;
 import org.apache.rocketmq.mqtt.amqp.connection.Handshake;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchanges;
 import org.apache.rocketmq.mqtt.amqp.topology.QueueDirectory;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -21,10 +22,11 @@ import org.apache.rocketmq.mqtt.cs.session.EventLoopServices;
 public final class AmqpProtocol implements Protocol {
     private final AmqpServices services;
 
-    public AmqpProtocol(AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Meters meters) {
+    public AmqpProtocol(
+            Host host, AmqpSettings settings, Bookmarks bookmarks, ClientDirectory sessions, Meters meters) {
         this.services = new AmqpServices(
-                new Exchanges(bookmarks),
-                new QueueDirectory(sessions, settings.maxQueues()),
+                new Exchanges(host, bookmarks),
+                new QueueDirectory(host, sessions, settings.maxQueues()),
                 new AmqpMeters(meters),
                 settings.consumerTimeout(),
                 settings.version());

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -82,7 +83,7 @@ public final class TestGateway implements AutoCloseable {
                         ConnectSettings.builder().with(s -> s.eventLoops = 1).build())) {
             ConformanceRun.needsFakes();
         }
-        this.node = NodeServices.of(built, ports);
+        this.node = NodeServices.of(Host.system(), built, ports);
         this.connectMeters = new ConnectMeters(fakes.meters);
         this.loop = new EventLoopServices(node, clock.eventLoop());
         clock.freezeTime();
@@ -134,7 +135,8 @@ public final class TestGateway implements AutoCloseable {
         if (node.connectionLimiter().acceptConnection(channel)) {
             node.connectionLimiter().acceptAddress(channel, from);
         }
-        PacketDecoder decoder = new PacketDecoder(channel, node.settings().maxPacketSize(), loop.incompletePackets());
+        PacketDecoder decoder =
+                new PacketDecoder(Host.system(), channel, node.settings().maxPacketSize(), loop.incompletePackets());
         channel.pipeline().addLast("decoder", decoder);
         channel.pipeline().addLast(new ConnectHandler(loop, connectMeters, channel, decoder));
         if (!clients.contains(client)) {

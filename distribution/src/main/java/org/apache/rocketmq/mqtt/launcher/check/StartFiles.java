@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Authorizer;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -93,7 +94,7 @@ final class StartFiles {
                 .map(Listener::tls)
                 .filter(Objects::nonNull)
                 .distinct()
-                .forEach(tls -> measured(meters -> Transports.checkFiles(tls, meters)));
+                .forEach(tls -> measured(meters -> Transports.checkFiles(Host.system(), tls, meters)));
     }
 
     private void identity(TlsFiles files) {

@@ -24,9 +24,9 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.OverloadSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.access.RuleAuthorizer;
 import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
@@ -103,7 +103,7 @@ public final class WarmUp {
         try (PrometheusMeters meters = new PrometheusMeters();
                 ThreadScheduler scheduler = new ThreadScheduler("warm-up-scheduler");
                 MemoryRocketMq rocketMq = new MemoryRocketMq(Host.system());
-                ClientLoops loops = new ClientLoops(serverSettings());
+                ClientLoops loops = new ClientLoops(Host.system(), Network.system(), serverSettings());
                 DataServer store = new DataServer(
                         storeSettings(rocketMq.address()),
                         new DataServer.Metadata(
@@ -112,7 +112,7 @@ public final class WarmUp {
                         pauses,
                         Tracer.NONE,
                         meters)) {
-            store.eventLoops().use(loops.group(), SocketIo::newSocket);
+            store.eventLoops().use(loops.group(), loops.network()::newSocket);
             store.start(STEP_TIMEOUT);
             try (MqttServer server = new MqttServer(
                     serverSettings(),
@@ -121,7 +121,7 @@ public final class WarmUp {
                     devices(store),
                     AutoSubscriptions.NONE)) {
                 server.start();
-                WarmUpClient.exchange(server.address(), ROUNDS, done);
+                WarmUpClient.exchange(Host.system(), server.address(), ROUNDS, done);
                 done.complete(null);
             }
         } catch (IOException | RuntimeException e) {
@@ -133,7 +133,7 @@ public final class WarmUp {
 
     /** Sends messages through an MQTT server that accepts everybody. */
     public static void exchange(InetSocketAddress server, int rounds) throws IOException {
-        WarmUpClient.exchange(server, rounds, new CompletableFuture<>());
+        WarmUpClient.exchange(Host.system(), server, rounds, new CompletableFuture<>());
     }
 
     private static StoreSettings storeSettings(String nameServer) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.ctl.Ctl;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.auth.PasswordHash;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +40,7 @@ final class OperatorTest {
         AtomicFile.writeSecret(
                 users,
                 ("office:"
-                                + PasswordHash.of(PASSWORD.getBytes(StandardCharsets.UTF_8))
+                                + PasswordHash.of(Host.system(), PASSWORD.getBytes(StandardCharsets.UTF_8))
                                         .text())
                         .getBytes(StandardCharsets.UTF_8));
         Path rules = Files.writeString(folder.resolve("acl.conf"), """

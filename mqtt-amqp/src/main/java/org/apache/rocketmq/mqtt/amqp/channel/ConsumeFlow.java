@@ -115,7 +115,7 @@ final class ConsumeFlow {
             throw ReplyCode.PRECONDITION_FAILED.because(
                     ofReplies == null ? "reply consumer cannot acknowledge" : "reply consumer already set");
         }
-        String queue = Queues.generatedName(QueueFlow.GENERATED);
+        String queue = queues.generatedName(QueueFlow.GENERATED);
         return queues.declare(
                         queue,
                         new QueueSettings(false, true, connection.session().id().value(), 0, 0),

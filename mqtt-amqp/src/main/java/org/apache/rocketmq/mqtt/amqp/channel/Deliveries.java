@@ -47,7 +47,7 @@ final class Deliveries {
     /** @param whole null if the broker has deleted the message */
     void deliver(QueueConsumer consumer, GroupMessage message, @Nullable Message whole) {
         Sent sent = new Sent(message, consumer.member(), consumer, connection.nanoTime());
-        if (whole == null || message.hasExpired()) { // it has waited for room at the client
+        if (whole == null || message.hasExpired(connection.session().host())) { // it has waited for room at the client
             connection.services().meters().expired.increment();
             finish(sent, Outcome.ACKNOWLEDGED);
             return;
@@ -69,7 +69,10 @@ final class Deliveries {
     private AmqpMessage contentOf(GroupMessage message, Message whole) {
         return connection
                 .host()
-                .toSend(message, DeniedReplies.redirect(whole, connection.queues().access), System.currentTimeMillis());
+                .toSend(
+                        message,
+                        DeniedReplies.redirect(whole, connection.queues().access),
+                        connection.session().host().millis());
     }
 
     private boolean send(Method method, AmqpMessage content, Message whole, Sent sent, boolean needsAnswer) {

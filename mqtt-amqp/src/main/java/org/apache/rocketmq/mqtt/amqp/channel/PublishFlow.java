@@ -103,8 +103,8 @@ final class PublishFlow {
     }
 
     private void store(AmqpMessage sent, boolean isMandatory) {
-        Message message = AmqpException.checked(
-                () -> connection.host().toMessage(sent, session.id(), System.currentTimeMillis()));
+        Message message = AmqpException.checked(() ->
+                connection.host().toMessage(sent, session.id(), session.host().millis()));
         long number = confirms ? ++lastNumber : 0;
         if (message.topic().equals(DeniedReplies.TOPIC)) {
             session.permissions()

@@ -54,7 +54,9 @@ final class QueueConsumer {
             Prefetch prefetch,
             ServiceSession session,
             Consumer<QueueConsumer> onChange) {
-        this.tag = method.getConsumerTag().isEmpty() ? Queues.generatedName("amq.ctag-") : method.getConsumerTag();
+        this.tag = method.getConsumerTag().isEmpty()
+                ? Queues.generatedName(session.host(), "amq.ctag-")
+                : method.getConsumerTag();
         this.queue = queue;
         this.settings = settings;
         this.acknowledges = !method.getNoAck();

@@ -51,7 +51,7 @@ final class QueueFlow {
             return CompletableFuture.completedStage(null);
         }
         boolean isGenerated = Names.withoutLineBreaks(method.getQueue()).isEmpty() && !method.getPassive();
-        String name = isGenerated ? Queues.generatedName(GENERATED) : resolve(method.getQueue());
+        String name = isGenerated ? queues.generatedName(GENERATED) : resolve(method.getQueue());
         CompletionStage<NamedQueues.Status> declared = method.getPassive()
                 ? queues.require(name).thenCompose(found -> queues.ask(name, new QueueRequest.Count()))
                 : queues.declare(

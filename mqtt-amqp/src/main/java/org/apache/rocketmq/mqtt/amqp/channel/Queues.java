@@ -2,15 +2,15 @@
 package org.apache.rocketmq.mqtt.amqp.channel;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.amqp.codec.AmqpException;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
 import org.apache.rocketmq.mqtt.amqp.topology.Exchange;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues.Status;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.QueueSettings;
@@ -51,8 +51,12 @@ public final class Queues {
         return onLoop(session.reserve(kind, thing));
     }
 
-    static String generatedName(String prefix) {
-        return prefix + UUID.randomUUID().toString().replace("-", "");
+    String generatedName(String prefix) {
+        return generatedName(session.host(), prefix);
+    }
+
+    static String generatedName(Host host, String prefix) {
+        return prefix + host.newUuid().toString().replace("-", "");
     }
 
     static Status statusIn(QueueAnswer answer, String name) {
@@ -244,9 +248,11 @@ public final class Queues {
 
     /** Deletes the exclusive queues, after the last channel has ended. If that fails, they expire. */
     public CompletionStage<Void> close() {
-        return Stages.all(Map.copyOf(open.owned).entrySet().stream()
-                        .map(each -> delete(each.getKey(), new QueueRequest.Delete(false, false, each.getValue())))
-                        .toList())
+        return Stages.all(new TreeMap<>(open.owned)
+                        .entrySet().stream()
+                                .map(each ->
+                                        delete(each.getKey(), new QueueRequest.Delete(false, false, each.getValue())))
+                                .toList())
                 .whenComplete((done, fault) -> open.leaveAll());
     }
 }

@@ -188,7 +188,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements AmqpC
             end(DisconnectReason.KEEP_ALIVE, false);
         } else if (state == State.STOPPING) {
             closeIfSettled(isLate);
-        } else if (until != null && until.isBefore(Instant.now())) {
+        } else if (until != null && until.isBefore(session.host().instant())) {
             force(DisconnectReason.EXPIRED, "credentials were valid until " + until);
         } else if (state == State.OPEN) {
             blocked.tick();

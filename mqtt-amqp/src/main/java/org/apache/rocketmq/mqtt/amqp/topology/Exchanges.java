@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +30,14 @@ public final class Exchanges {
     private static final Map<String, Exchange> BUILT_IN =
             Map.of("", DIRECT, "amq.direct", DIRECT, Addresses.TOPIC_EXCHANGE, new Exchange(true, true, false));
 
+    private final Host host;
     private final Bookmarks bookmarks;
-    private final AtomicLong loadedAt = new AtomicLong(System.nanoTime());
+    private final AtomicLong loadedAt;
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    public Exchanges(Bookmarks bookmarks) {
+    public Exchanges(Host host, Bookmarks bookmarks) {
+        this.host = host;
+        this.loadedAt = new AtomicLong(host.nanos());
         this.bookmarks = bookmarks;
     }
 
@@ -46,7 +50,7 @@ public final class Exchanges {
         if (BUILT_IN.containsKey(name)) {
             return true;
         }
-        long now = System.nanoTime();
+        long now = host.nanos();
         long before = loadedAt.get();
         if (now - before > FRESH_NANOS && loadedAt.compareAndSet(before, now)) {
             CompletionStage<?> unused = load().exceptionally(fault -> {

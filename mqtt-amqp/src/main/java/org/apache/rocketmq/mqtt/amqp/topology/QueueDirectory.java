@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.amqp.codec.ReplyCode;
 import org.apache.rocketmq.mqtt.amqp.mapping.Addresses;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
 import org.apache.rocketmq.mqtt.common.internal.QueueIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -26,6 +27,7 @@ public final class QueueDirectory {
     private static final int LEASE_WAIT_SECONDS = 30;
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final Host host;
     private final ClientDirectory sessions;
     private final int most;
 
@@ -33,7 +35,8 @@ public final class QueueDirectory {
     private long countedAt;
     private int room;
 
-    public QueueDirectory(ClientDirectory sessions, int most) {
+    public QueueDirectory(Host host, ClientDirectory sessions, int most) {
+        this.host = host;
         this.sessions = sessions;
         this.most = most;
     }
@@ -49,11 +52,11 @@ public final class QueueDirectory {
     }
 
     private synchronized boolean takeRoom() {
-        return System.nanoTime() - countedAt < FRESH_NANOS && room-- > 0;
+        return host.nanos() - countedAt < FRESH_NANOS && room-- > 0;
     }
 
     private synchronized void counted(int others) {
-        countedAt = System.nanoTime();
+        countedAt = host.nanos();
         room = most - others - 1;
         if (room < 0) {
             throw ReplyCode.PRECONDITION_FAILED.because(

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.amqp.AmqpProtocol;
 import org.apache.rocketmq.mqtt.amqp.AmqpSettings;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.RefusedConnection;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
@@ -109,6 +110,7 @@ final class WireGateway implements AutoCloseable {
         fakes.events = new Recorder();
         fakes.authorizer = rules;
         node = NodeServices.of(
+                Host.system(),
                 ConnectSettings.builder()
                         .with(s -> s.eventLoops = 1)
                         .with(settings)
@@ -117,6 +119,7 @@ final class WireGateway implements AutoCloseable {
         node.observer().use(new Recorder());
         loop = new EventLoopServices(node, clock.eventLoop());
         protocol = new AmqpProtocol(
+                Host.system(),
                 new AmqpSettings(100, Duration.ofSeconds(CONSUMER_TIMEOUT_SECONDS), "2.0"),
                 fakes.metadata,
                 new EmptyDirectory(),

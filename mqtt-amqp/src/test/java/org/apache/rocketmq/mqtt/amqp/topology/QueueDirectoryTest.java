@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
@@ -19,6 +20,7 @@ final class QueueDirectoryTest {
     private final EmbeddedChannel timer = new EmbeddedChannel();
     private boolean hasLease = true;
     private final QueueDirectory directory = new QueueDirectory(
+            Host.system(),
             new ClientDirectory() {
                 @Override
                 public CompletionStage<Optional<ClientDirectory.Found>> find(ClientId client) {

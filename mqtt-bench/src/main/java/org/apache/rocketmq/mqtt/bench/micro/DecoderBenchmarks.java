@@ -13,6 +13,7 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.util.ReferenceCountUtil;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.bench.mqtt.Connect;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -48,7 +49,7 @@ public final class DecoderBenchmarks {
             read = wholePackets;
             expected = count;
             IncompletePackets incomplete = IncompletePackets.ofOneLoop(1, MOST_BYTES);
-            own.channel.pipeline().addFirst(new PacketDecoder(own.channel, MOST_BYTES, incomplete));
+            own.channel.pipeline().addFirst(new PacketDecoder(Host.system(), own.channel, MOST_BYTES, incomplete));
             own.decode(connect());
             netty.channel.pipeline().addFirst(new MqttDecoder(MOST_BYTES));
             nettyToValue.channel.pipeline().addFirst(new MqttDecoder(MOST_BYTES), new ToValue());

@@ -6,6 +6,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -85,6 +86,7 @@ public class DispatchBenchmark extends MicroBenchmark {
         store = new InMemoryMessageStore(routes);
         ConnectSettings settings = ConnectSettings.builder().build();
         delivery = new EventLoopDelivery(
+                Host.system(),
                 settings,
                 store,
                 store,
@@ -96,7 +98,7 @@ public class DispatchBenchmark extends MicroBenchmark {
                         () -> true,
                         new CountingMeters()),
                 Tracer.NONE,
-                new DeliveryMeters(new CountingMeters()),
+                new DeliveryMeters(Host.system(), new CountingMeters()),
                 loop.eventLoop());
         subscribers = new SessionDelivery[sessions];
         for (int i = 0; i < sessions; i++) {

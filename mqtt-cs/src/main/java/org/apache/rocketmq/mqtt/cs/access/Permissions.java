@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.internal.SpecialTopics;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -44,6 +45,7 @@ public final class Permissions {
     private static final Logger LOG = LoggerFactory.getLogger(Permissions.class);
     private static final TopicFilter ALL_TOPICS = new TopicFilter("#");
 
+    private final Host host;
     private final ClientLimits limits;
     private final Authorizer authorizer;
     private final ReplyProofs replies;
@@ -53,8 +55,8 @@ public final class Permissions {
     private final EventLog events;
     private final Counter authorizerFailures;
     private final Counter unsupported;
-    private final LogThrottle unsupportedLog = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle authorizerLog = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle unsupportedLog;
+    private final LogThrottle authorizerLog;
 
     /** What the authorizer denied. */
     private enum Action {
@@ -77,17 +79,26 @@ public final class Permissions {
     }
 
     public Permissions(
-            ClientLimits limits, Authorizer authorizer, ReplyProofs replies, ClientEvents clientEvents, Meters meters) {
-        this(limits, authorizer, replies, clientEvents, meters, System::nanoTime);
+            Host host,
+            ClientLimits limits,
+            Authorizer authorizer,
+            ReplyProofs replies,
+            ClientEvents clientEvents,
+            Meters meters) {
+        this(host, limits, authorizer, replies, clientEvents, meters, host::nanos);
     }
 
     Permissions(
+            Host host,
             ClientLimits limits,
             Authorizer authorizer,
             ReplyProofs replies,
             ClientEvents clientEvents,
             Meters meters,
             LongSupplier nanoClock) {
+        this.unsupportedLog = LogThrottle.everyTenSeconds(host::nanos);
+        this.authorizerLog = LogThrottle.everyTenSeconds(host::nanos);
+        this.host = host;
         this.limits = limits;
         this.authorizer = new LoginAuthorizer(authorizer);
         this.replies = replies;
@@ -116,7 +127,7 @@ public final class Permissions {
     /** Like {@link #publish}, before the message has its turn: a refusal is neither counted nor logged. */
     public boolean wouldPublish(Person person, TopicName sent, Qos qos, boolean retain) {
         TopicName topic = DelayedTopic.targetOf(sent);
-        return SpecialTopics.faultOf(sent) == null
+        return SpecialTopics.faultOf(sent, host) == null
                 && TopicLimits.exceededBy(topic.value(), limits) == null
                 && isAuthorized(person, topic, qos, retain);
     }
@@ -336,7 +347,7 @@ public final class Permissions {
     }
 
     private @Nullable Refusal checkTopic(Person person, TopicName topic) {
-        String fault = SpecialTopics.faultOf(topic);
+        String fault = SpecialTopics.faultOf(topic, host);
         return fault == null
                 ? checkTopic(person, DelayedTopic.targetOf(topic).value())
                 : unsupported(person.client(), topic.value(), fault);

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
@@ -43,6 +44,7 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
 
     private final List<Link> links = new ArrayList<>();
     private final List<AutoCloseable> owned = new ArrayList<>();
+    private final Host host;
     private final Meters meters;
     private final Supplier<CompletionStage<Void>> ready;
     private boolean readsPassword;
@@ -53,9 +55,10 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
         private final String name;
         private final Authenticator authenticator;
         private final Map<String, Counter> counters;
-        private final LogThrottle throttle = LogThrottle.everyTenSeconds(System::nanoTime);
+        private final LogThrottle throttle;
 
-        Link(String name, Authenticator authenticator, Meters meters) {
+        Link(Host host, String name, Authenticator authenticator, Meters meters) {
+            this.throttle = LogThrottle.everyTenSeconds(host::nanos);
             this.name = name;
             this.authenticator = authenticator;
             this.counters = Stream.of("accepted", "bad_credentials", "not_authorized", "abstained", "failed")
@@ -124,11 +127,12 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
     }
 
     public AuthenticatorChain(Meters meters) {
-        this(meters, () -> CompletableFuture.completedStage(null));
+        this(Host.system(), meters, () -> CompletableFuture.completedStage(null));
     }
 
     /** @param ready each login waits for it, so that no client connects under rules that were replaced long ago */
-    public AuthenticatorChain(Meters meters, Supplier<CompletionStage<Void>> ready) {
+    public AuthenticatorChain(Host host, Meters meters, Supplier<CompletionStage<Void>> ready) {
+        this.host = host;
         this.ready = ready;
         this.meters = meters;
     }
@@ -139,7 +143,7 @@ public final class AuthenticatorChain implements Authenticator, QueuingAuthentic
      * @param readsPassword whether it reads the user name and password
      */
     public AuthenticatorChain then(String name, Authenticator authenticator, boolean readsPassword) {
-        links.add(new Link(name, authenticator, meters));
+        links.add(new Link(host, name, authenticator, meters));
         if (authenticator instanceof AutoCloseable closeable) {
             owned.add(closeable);
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -17,12 +16,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow.Subscription;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.HostProcess;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.jspecify.annotations.Nullable;
@@ -40,15 +40,17 @@ final class BoundedHttpClient implements AutoCloseable {
         HostProcess.setDefault("jdk.httpclient.keepalive.timeout", "3");
     }
 
+    private final Host host;
     private final HttpEndpoint client;
     private final ExecutorService executor;
     private final Duration timeout;
     private final int maxBytes;
 
-    BoundedHttpClient(URI url, String threadName, Duration timeout, int maxBytes) {
+    BoundedHttpClient(Host host, URI url, String threadName, Duration timeout, int maxBytes) {
+        this.host = host;
         this.timeout = timeout;
         this.maxBytes = maxBytes;
-        this.executor = Executors.newSingleThreadExecutor(new DefaultThreadFactory(threadName, true));
+        this.executor = host.newThread(threadName);
         this.client = HttpEndpoint.of(url, executor, threadName + "-request", timeout);
     }
 
@@ -65,7 +67,9 @@ final class BoundedHttpClient implements AutoCloseable {
     CompletableFuture<HttpResponse<byte[]>> send(HttpRequest request) {
         CompletableFuture<HttpResponse<byte[]>> result = new CompletableFuture<>();
         send(request, result, true);
-        return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        Future<?> timer = host.after(timeout, () -> result.completeExceptionally(new TimeoutException()));
+        CompletionStage<?> unused = result.whenComplete((response, fault) -> timer.cancel(false));
+        return result;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")

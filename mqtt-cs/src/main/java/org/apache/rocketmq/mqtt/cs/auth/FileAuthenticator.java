@@ -6,15 +6,16 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
@@ -48,13 +49,13 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
     private final boolean last;
     private final WatchedFiles<Users> users;
     private final StoredUsers stored;
-    private final LogThrottle overridden = new LogThrottle(System::nanoTime);
+    private final LogThrottle overridden;
     private final Scheduler.RepeatingTask checks;
     private final VerifierPool<Boolean> pool;
-    private final Fingerprints fingerprints = new Fingerprints();
+    private final Fingerprints fingerprints;
     private final Cache<String, Boolean> correctPasswords;
     private final Counter hits;
-    private final SecureRandom random = new SecureRandom();
+    private final RandomGenerator random;
     /** Unknown users always get the same salt, like known ones. */
     private final Hmac scramDecoys;
 
@@ -75,17 +76,27 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
      *     a client cannot find out which users exist.
      * @throws org.apache.rocketmq.mqtt.common.runtime.GatewayException FATAL if the file cannot be read or is not valid
      */
-    public FileAuthenticator(Settings settings, StoredUsers stored, boolean last, Scheduler scheduler, Meters meters) {
-        this(settings, stored, last, scheduler, meters, Ticker.systemTicker());
+    public FileAuthenticator(
+            Host host, Settings settings, StoredUsers stored, boolean last, Scheduler scheduler, Meters meters) {
+        this(host, settings, stored, last, scheduler, meters, host::nanos);
     }
 
     /** Without the metadata. */
-    public FileAuthenticator(Settings settings, boolean last, Scheduler scheduler, Meters meters) {
-        this(settings, StoredUsers.none(), last, scheduler, meters);
+    public FileAuthenticator(Host host, Settings settings, boolean last, Scheduler scheduler, Meters meters) {
+        this(host, settings, StoredUsers.none(), last, scheduler, meters);
     }
 
     FileAuthenticator(
-            Settings settings, StoredUsers stored, boolean last, Scheduler scheduler, Meters meters, Ticker ticker) {
+            Host host,
+            Settings settings,
+            StoredUsers stored,
+            boolean last,
+            Scheduler scheduler,
+            Meters meters,
+            Ticker ticker) {
+        this.overridden = new LogThrottle(host::nanos);
+        this.fingerprints = new Fingerprints(host);
+        this.random = host.secrets();
         this.stored = stored;
         this.last = last;
         this.users = WatchedFiles.open(
@@ -95,7 +106,7 @@ public final class FileAuthenticator implements QueuingAuthenticator, LoginCheck
                 meters.counter("mqtt_auth_file_reloads", "file", "users", "result", "bad"));
         this.checks = scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), this::check);
         this.pool = new VerifierPool<>(
-                "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
+                host, "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
         this.correctPasswords = Caffeine.newBuilder()
                 .expireAfterWrite(CACHED_FOR)
                 .maximumSize(MAX_CACHED)

@@ -3,8 +3,8 @@ package org.apache.rocketmq.mqtt.cs.auth;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Base64;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.Hmac;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,9 @@ final class Fingerprints {
 
     private final Hmac hmac;
 
-    Fingerprints() {
+    Fingerprints(Host host) {
         byte[] key = new byte[32];
-        new SecureRandom().nextBytes(key);
+        host.secrets().nextBytes(key);
         hmac = new Hmac("HmacSHA256", key);
     }
 

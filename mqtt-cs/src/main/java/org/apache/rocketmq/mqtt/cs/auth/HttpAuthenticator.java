@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -37,30 +38,35 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
     private static final int MAX_BYTES = 64 << 10;
     private static final int MAX_CACHED = 50_000;
 
+    private final Host host;
     private final HttpAuthSettings settings;
     private final LoginRuleReader rules;
     private final HttpRequest.Builder requests;
     private final BoundedHttpClient client;
     private final Semaphore permits;
-    private final Fingerprints fingerprints = new Fingerprints();
+    private final Fingerprints fingerprints;
     private final Cache<String, Verdict> verdicts;
     private final InstantSource clock;
     private final Counter full;
     private final Counter hits;
     private final Timer duration;
     private final AtomicBoolean failing = new AtomicBoolean();
-    private final LogThrottle failures = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle recoveries = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle failures;
+    private final LogThrottle recoveries;
 
     /** @throws GatewayException FATAL if the token cannot be sent */
-    public HttpAuthenticator(HttpAuthSettings settings, Meters meters) {
-        this(settings, meters, InstantSource.system(), Ticker.systemTicker());
+    public HttpAuthenticator(Host host, HttpAuthSettings settings, Meters meters) {
+        this(host, settings, meters, host, host::nanos);
     }
 
-    HttpAuthenticator(HttpAuthSettings settings, Meters meters, InstantSource clock, Ticker ticker) {
+    HttpAuthenticator(Host host, HttpAuthSettings settings, Meters meters, InstantSource clock, Ticker ticker) {
+        this.host = host;
+        this.fingerprints = new Fingerprints(host);
+        this.failures = LogThrottle.everyTenSeconds(host::nanos);
+        this.recoveries = LogThrottle.everyTenSeconds(host::nanos);
         this.settings = settings;
-        this.rules = new LoginRuleReader(settings.rulesMember());
-        this.client = new BoundedHttpClient(settings.url(), "mqtt-http-auth", settings.timeout(), MAX_BYTES);
+        this.rules = new LoginRuleReader(host, settings.rulesMember());
+        this.client = new BoundedHttpClient(host, settings.url(), "mqtt-http-auth", settings.timeout(), MAX_BYTES);
         this.requests = requests(client, settings);
         this.permits = new Semaphore(settings.maxPending());
         this.verdicts = Caffeine.newBuilder()
@@ -102,11 +108,11 @@ public final class HttpAuthenticator implements Authenticator, AutoCloseable {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.RETRY, "too many requests to httpAuthUrl are pending"));
         }
-        long beganAt = System.nanoTime();
+        long beganAt = host.nanos();
         return PortCall.invoke(() -> client.send(request(credentials)))
                 .whenComplete((response, fault) -> {
                     permits.release();
-                    duration.recordNanos(System.nanoTime() - beganAt);
+                    duration.recordNanos(host.nanos() - beganAt);
                 })
                 .thenApply(response -> verdict(response, credentials))
                 .exceptionally(fault -> {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
@@ -51,22 +52,31 @@ public final class JwtAuthenticator implements QueuingAuthenticator, AutoCloseab
     private final JWSVerifierFactory verifiers = new DefaultJWSVerifierFactory();
 
     /** @throws org.apache.rocketmq.mqtt.common.runtime.GatewayException FATAL if the file with the keys is invalid */
-    public JwtAuthenticator(JwtSettings settings, Scheduler scheduler, Meters meters) {
+    public JwtAuthenticator(Host host, JwtSettings settings, Scheduler scheduler, Meters meters) {
         this(
+                host,
                 settings,
                 new VerifierPool<>(
-                        "token", VerifierPool.Order.OLDEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters),
-                new JwtKeys(settings, scheduler, meters),
-                InstantSource.system());
+                        host,
+                        "token",
+                        VerifierPool.Order.OLDEST_FIRST,
+                        VerifierPool.Limits.of(settings.threads()),
+                        meters),
+                new JwtKeys(host, settings, scheduler, meters),
+                host);
     }
 
     /** @param pool closed with this object, like the keys */
     JwtAuthenticator(
-            JwtSettings settings, VerifierPool<CompletionStage<Verdict>> pool, JwtKeys keys, InstantSource clock) {
+            Host host,
+            JwtSettings settings,
+            VerifierPool<CompletionStage<Verdict>> pool,
+            JwtKeys keys,
+            InstantSource clock) {
         this.settings = settings;
         this.pool = pool;
         this.keys = keys;
-        this.claims = new JwtClaims(settings);
+        this.claims = new JwtClaims(host, settings);
         this.clock = clock;
     }
 

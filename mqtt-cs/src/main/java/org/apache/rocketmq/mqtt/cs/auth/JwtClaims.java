@@ -6,6 +6,7 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -26,9 +27,9 @@ final class JwtClaims {
     private final JwtSettings settings;
     private final LoginRuleReader rules;
 
-    JwtClaims(JwtSettings settings) {
+    JwtClaims(Host host, JwtSettings settings) {
         this.settings = settings;
-        this.rules = new LoginRuleReader(settings.rulesClaim());
+        this.rules = new LoginRuleReader(host, settings.rulesClaim());
     }
 
     /** @throws ParseException if a claim is not of its type */

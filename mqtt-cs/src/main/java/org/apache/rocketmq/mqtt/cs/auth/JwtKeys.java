@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -34,7 +35,7 @@ final class JwtKeys implements AutoCloseable {
     private final @Nullable RemoteJwkSet remote;
 
     /** @throws GatewayException FATAL if the file cannot be read or is not valid */
-    JwtKeys(JwtSettings settings, Scheduler scheduler, Meters meters) {
+    JwtKeys(Host host, JwtSettings settings, Scheduler scheduler, Meters meters) {
         byte[] bytes = settings.secret().getBytes(StandardCharsets.UTF_8);
         this.secret = bytes.length == 0 ? new JWKSet() : new JWKSet(new OctetSequenceKey.Builder(bytes).build());
         Path path = settings.keysFile();
@@ -43,7 +44,7 @@ final class JwtKeys implements AutoCloseable {
                 ? () -> {}
                 : scheduler.every(WatchedFiles.CHECK_INTERVAL.toMillis(), file::reloadIfChanged);
         URI url = settings.keysUrl();
-        this.remote = url == null ? null : new RemoteJwkSet(url, settings.refresh(), scheduler, meters);
+        this.remote = url == null ? null : new RemoteJwkSet(host, url, settings.refresh(), scheduler, meters);
     }
 
     private static WatchedFiles<JWKSet> open(Path path, Meters meters) {

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.apache.rocketmq.mqtt.common.internal.EmqxClients;
 import org.apache.rocketmq.mqtt.common.internal.EmqxRule;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RuleText;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Cause;
@@ -35,7 +36,7 @@ final class LoginRuleReader {
             Pattern.compile("deny|denie|denial|disallow|forbid|block|blacklist|exclu|except", Pattern.CASE_INSENSITIVE);
 
     private final String field;
-    private final LogThrottle warnings = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle warnings;
     private final AtomicBoolean hasReportedField = new AtomicBoolean();
 
     /** Clients with equal rules share them. An entry ends with its last client. */
@@ -43,7 +44,8 @@ final class LoginRuleReader {
             Caffeine.newBuilder().weakValues().executor(Runnable::run).build();
 
     /** @param field name of the claim or member; empty: logins carry no rules */
-    LoginRuleReader(String field) {
+    LoginRuleReader(Host host, String field) {
+        this.warnings = LogThrottle.everyTenSeconds(host::nanos);
         this.field = field;
     }
 

@@ -6,11 +6,11 @@ import com.password4j.BcryptFunction;
 import com.password4j.HashingFunction;
 import com.password4j.types.Argon2;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,16 +109,16 @@ public final class PasswordHash {
     }
 
     /** Hashes a password with a random salt. Takes tens of milliseconds. */
-    public static PasswordHash of(byte[] password) {
+    public static PasswordHash of(Host host, byte[] password) {
         byte[] salt = new byte[16];
-        new SecureRandom().nextBytes(salt);
+        host.secrets().nextBytes(salt);
         Argon2Function argon2 = Argon2Function.getInstance(MEMORY_KIB, PASSES, 1, 32, Argon2.ID);
         return new PasswordHash(argon2.hash(password, salt).getResult(), argon2);
     }
 
     /** Derives the keys for SCRAM-SHA-256 with a random salt. Takes milliseconds. */
-    public static PasswordHash ofScram(byte[] password) {
-        ScramKeys keys = ScramKeys.of(password);
+    public static PasswordHash ofScram(Host host, byte[] password) {
+        ScramKeys keys = ScramKeys.of(host, password);
         return new PasswordHash(keys.text(), keys);
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -50,15 +51,15 @@ final class RemoteJwkSet implements AutoCloseable {
     /** Guarded by this. */
     private long requestedAt;
 
-    RemoteJwkSet(URI url, Duration refresh, Scheduler scheduler, Meters meters) {
-        this(url, refresh, scheduler, meters, System::nanoTime);
+    RemoteJwkSet(Host host, URI url, Duration refresh, Scheduler scheduler, Meters meters) {
+        this(host, url, refresh, scheduler, meters, host::nanos);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored")
-    RemoteJwkSet(URI url, Duration refresh, Scheduler scheduler, Meters meters, LongSupplier nanoClock) {
+    RemoteJwkSet(Host host, URI url, Duration refresh, Scheduler scheduler, Meters meters, LongSupplier nanoClock) {
         this.url = url;
         this.reader = new JwkSetReader(url.toString(), meters);
-        this.client = new BoundedHttpClient(url, "mqtt-jwt-keys", TIMEOUT, MAX_BYTES);
+        this.client = new BoundedHttpClient(host, url, "mqtt-jwt-keys", TIMEOUT, MAX_BYTES);
         this.nanoClock = nanoClock;
         this.good = meters.counter("mqtt_auth_keys_refreshes", "result", "good");
         this.bad = meters.counter("mqtt_auth_keys_refreshes", "result", "bad");

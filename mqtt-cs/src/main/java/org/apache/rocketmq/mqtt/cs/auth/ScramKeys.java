@@ -4,11 +4,11 @@ package org.apache.rocketmq.mqtt.cs.auth;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Sha256;
@@ -44,9 +44,9 @@ final class ScramKeys {
     }
 
     /** Derives keys with a random salt. Takes milliseconds. */
-    static ScramKeys of(byte[] password) {
+    static ScramKeys of(Host host, byte[] password) {
         byte[] salt = new byte[SALT_LENGTH];
-        new SecureRandom().nextBytes(salt);
+        host.secrets().nextBytes(salt);
         return of(password, salt, ITERATIONS);
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.file.FileText;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,11 @@ public final class Users {
     }
 
     /** Keeps a hash that fits already, because another would end the connections of the user. Takes tens of milliseconds. */
-    public static PasswordHash hashFor(byte[] password, boolean isForScram, @Nullable PasswordHash present) {
+    public static PasswordHash hashFor(Host host, byte[] password, boolean isForScram, @Nullable PasswordHash present) {
         if (present != null && (present.scram() != null) == isForScram && present.matches(password)) {
             return present;
         }
-        return isForScram ? PasswordHash.ofScram(password) : PasswordHash.of(password);
+        return isForScram ? PasswordHash.ofScram(host, password) : PasswordHash.of(host, password);
     }
 
     /** @throws IllegalArgumentException with the file and the invalid line number, but without its content */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.auth;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -74,11 +73,11 @@ final class VerifierPool<T> implements AutoCloseable {
     }
 
     /** @param kind {@code password} or {@code token}; part of the names of threads and metrics */
-    VerifierPool(String kind, Order order, Limits limits, Meters meters) {
+    VerifierPool(Host host, String kind, Order order, Limits limits, Meters meters) {
         this.kind = kind;
         this.order = order;
         this.limits = limits;
-        executor = Executors.newFixedThreadPool(limits.threads(), new DefaultThreadFactory("mqtt-" + kind, true));
+        executor = host.newPool("mqtt-" + kind, limits.threads(), limits.threads());
         full = meters.discard(kind + "_queue_full");
         meters.gauge("mqtt_auth_" + kind + "s_waiting", this::queued);
     }

@@ -58,11 +58,7 @@ public final class X509Authenticator implements Authenticator {
         CLIENT
     }
 
-    public X509Authenticator(Name name, As as) {
-        this(name, as, InstantSource.system());
-    }
-
-    X509Authenticator(Name name, As as, InstantSource clock) {
+    public X509Authenticator(Name name, As as, InstantSource clock) {
         this.name = name;
         this.as = as;
         this.clock = clock;

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.cs.codec;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.InstantSource;
 
 /** Finds the client ID in the beginning of a CONNECT, for a front. The gateway validates the packet. */
 public final class ClientIdReader {
@@ -10,12 +12,15 @@ public final class ClientIdReader {
     private static final int LEVEL_5 = 5;
     private static final int LONGEST_ID = 1_024;
 
+    /** Only a PUBLISH needs the time. */
+    private static final InstantSource NO_CLOCK = InstantSource.fixed(Instant.EPOCH);
+
     private ClientIdReader() {}
 
     /** Returns one character for each byte of the ID; none if the bytes do not contain it. Does not change the buffer. */
     public static String read(ByteBuf firstBytes) {
         ByteBuf in = firstBytes.duplicate();
-        FieldReader fields = new FieldReader(in, in.writerIndex(), null, null);
+        FieldReader fields = new FieldReader(NO_CLOCK, in, in.writerIndex(), null, null);
         if (fields.oneByte() != CONNECT) {
             return "";
         }

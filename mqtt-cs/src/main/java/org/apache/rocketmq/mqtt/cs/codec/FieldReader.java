@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -18,6 +19,7 @@ final class FieldReader {
 
     private static final byte[] NO_BYTES = new byte[0];
 
+    final InstantSource clock;
     private final ByteBuf in;
     private final int end;
     private final @Nullable TopicAliases aliases;
@@ -31,7 +33,8 @@ final class FieldReader {
     private @Nullable Fault fault;
 
     /** @param end buffer index after the last byte of the packet */
-    FieldReader(ByteBuf in, int end, @Nullable Dialect dialect, @Nullable TopicAliases aliases) {
+    FieldReader(InstantSource clock, ByteBuf in, int end, @Nullable Dialect dialect, @Nullable TopicAliases aliases) {
+        this.clock = clock;
         this.in = in;
         this.end = end;
         this.dialect = dialect;

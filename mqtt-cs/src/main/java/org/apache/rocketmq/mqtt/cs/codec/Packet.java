@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.codec;
 
 import java.util.List;
-import java.util.UUID;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -44,10 +44,10 @@ public sealed interface Packet {
         }
 
         /** The client id; a new one if the gateway may choose it [MQTT-3.1.3-6]; null if it is not acceptable. */
-        public @Nullable ClientId idOrNew() {
+        public @Nullable ClientId idOrNew(Host host) {
             boolean mayBeEmpty = dialect.isMqtt5() || (cleanSession && dialect.allowsEmptyClientId());
             if (clientId.isEmpty() && mayBeEmpty) {
-                return new ClientId("auto-" + UUID.randomUUID());
+                return new ClientId("auto-" + host.newUuid());
             }
             boolean isReserved = clientId.startsWith(TopicFilter.SHARED); // names the session of a group
             return ClientId.fault(clientId) == null && !isReserved ? new ClientId(clientId) : null;

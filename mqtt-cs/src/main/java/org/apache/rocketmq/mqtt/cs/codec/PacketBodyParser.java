@@ -217,7 +217,7 @@ final class PacketBodyParser {
             ofMessage = ofMessage(in, properties);
             long expirySeconds = properties.number(Property.MESSAGE_EXPIRY, Will.NEVER);
             if (expirySeconds != Will.NEVER) {
-                ofMessage = ofMessage.expiringAt(System.currentTimeMillis() + expirySeconds * 1_000);
+                ofMessage = ofMessage.expiringAt(in.clock.millis() + expirySeconds * 1_000);
             }
         }
         if (topic == null || in.fault() != null) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.codec;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.Connect;
 import org.apache.rocketmq.mqtt.cs.codec.Packet.UnsupportedConnect;
@@ -17,6 +18,7 @@ public final class PacketDecoder extends InboundDecoder {
 
     private static final int MAX_LENGTH_DIGITS = 4;
 
+    private final Host host;
     private final int maxPacketSize;
 
     private @Nullable Dialect dialect;
@@ -25,8 +27,9 @@ public final class PacketDecoder extends InboundDecoder {
     private @Nullable TopicAliases aliases;
 
     /** @param maxPacketSize including the fixed header, in bytes */
-    public PacketDecoder(Channel channel, int maxPacketSize, IncompletePackets incompletePackets) {
+    public PacketDecoder(Host host, Channel channel, int maxPacketSize, IncompletePackets incompletePackets) {
         super(channel, incompletePackets);
+        this.host = host;
         this.maxPacketSize = maxPacketSize;
     }
 
@@ -122,7 +125,7 @@ public final class PacketDecoder extends InboundDecoder {
 
     private Object parse(ByteBuf in, PacketType type, int flags, int from, int end) {
         in.readerIndex(from);
-        FieldReader reader = new FieldReader(in, end, dialect, aliases);
+        FieldReader reader = new FieldReader(host, in, end, dialect, aliases);
         Packet packet = type.parse(reader, flags);
         Fault fault = reader.fault();
         if (fault != null) {

@@ -7,6 +7,8 @@ import io.netty.buffer.ByteBufUtil;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ public final class PublishEncoder {
     private static final int EXPIRY_SIZE = 5;
     private static final long MOST_SECONDS = 0xFFFF_FFFFL;
 
+    private final Host host;
     private final long maxPacketSize;
     private final int maxAliases;
     /** The alias of each topic, least recently used first. */
@@ -50,7 +53,8 @@ public final class PublishEncoder {
      * @param maxPacketSize largest packet that the client accepts [MQTT5-3.1.2-24]
      * @param topicAliasMaximum highest alias that the client accepts; 0: none [MQTT5-3.1.2-26]
      */
-    public PublishEncoder(long maxPacketSize, int topicAliasMaximum) {
+    public PublishEncoder(Host host, long maxPacketSize, int topicAliasMaximum) {
+        this.host = host;
         this.maxPacketSize = maxPacketSize;
         this.maxAliases = Math.min(topicAliasMaximum, MAX_ALIASES);
     }
@@ -62,7 +66,7 @@ public final class PublishEncoder {
 
     /** Continues with the {@link #aliases} of the connection's last gateway. */
     public void restore(Map<String, Integer> known) {
-        aliases.putAll(known);
+        aliases.putAll(new TreeMap<>(known));
     }
 
     /** Whether the client accepts a packet of this size. If not, the message counts as delivered [MQTT5-3.1.2-25]. */
@@ -170,7 +174,7 @@ public final class PublishEncoder {
         return alias;
     }
 
-    private static void writeOwnProperties(ByteBuf out, Message message, List<Integer> identifiers, int alias) {
+    private void writeOwnProperties(ByteBuf out, Message message, List<Integer> identifiers, int alias) {
         if (alias != 0) {
             out.writeByte(Property.TOPIC_ALIAS.identifier).writeShort(alias);
         }
@@ -180,7 +184,7 @@ public final class PublishEncoder {
         }
         long expiresAt = message.properties().expiresAtMillis();
         if (expiresAt != 0) { // the part of a second that has begun counts [MQTT5-3.3.2-6]
-            long left = Math.max(0, expiresAt - System.currentTimeMillis());
+            long left = Math.max(0, expiresAt - host.millis());
             out.writeByte(Property.MESSAGE_EXPIRY.identifier)
                     .writeInt((int) Math.min((left + 999) / 1_000, MOST_SECONDS));
         }

@@ -172,7 +172,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         connectedAt = now();
         userChanges = node.rechecks().userChanges();
         inbound.hold(HoldReason.CONNECTING); // [MQTT-3.1.4-5]
-        ClientId id = connect.idOrNew();
+        ClientId id = connect.idOrNew(node.host());
         if (id == null || node.permissions().clientId(connect.clientId()) != null) { // [MQTT-3.1.3-8] [MQTT-3.1.3-9]
             clientId = LogText.of(connect.clientId());
             end(Result.IDENTIFIER_REJECTED, "client id is empty, not acceptable, or longer than maxClientIdLength");
@@ -201,7 +201,7 @@ public final class ConnectHandler extends ChannelInboundHandlerAdapter {
         Will will = connect.will();
         int weight = PendingLogin.weightOf(credentials)
                 + connect.properties().weight()
-                + (will == null ? 0 : will.message(id).weight());
+                + (will == null ? 0 : will.message(id, 0).weight());
         return new PendingLogin(
                 id,
                 weight,

@@ -158,7 +158,7 @@ public final class ServiceLogin {
         SessionOwnership requested = new SessionOwnership(
                 loop,
                 new ChannelOwner(channel),
-                ServiceIds.newConnectionOf(client.person().client()),
+                ServiceIds.newConnectionOf(client.person().client(), loop.node().host()),
                 true,
                 0,
                 null);

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -20,9 +21,10 @@ public final class Absence {
 
     private static final Logger LOG = LoggerFactory.getLogger(Absence.class);
 
+    private final Host host;
     private final LightQueues queues;
     private final SessionOwner owner;
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos;
     private StartPoint end = StartPoint.EARLIEST;
     /** Also has the answers that came after the CONNACK, and are therefore behind the end. */
     private StartPoint latestEnd = StartPoint.EARLIEST;
@@ -31,14 +33,16 @@ public final class Absence {
     private boolean asking;
 
     /** To be created after the last connection of the session was closed. */
-    public Absence(LightQueues queues, SessionOwner owner) {
+    public Absence(Host host, LightQueues queues, SessionOwner owner) {
+        this.host = host;
+        this.sinceNanos = host.nanos();
         this.queues = queues;
         this.owner = owner;
     }
 
     /** The absence before a connection that has moved to this gateway. It has ended already. */
-    public Absence(LightQueues queues, SessionOwner owner, DeliveryMemory.AbsenceEnd memory) {
-        this(queues, owner);
+    public Absence(Host host, LightQueues queues, SessionOwner owner, DeliveryMemory.AbsenceEnd memory) {
+        this(host, queues, owner);
         this.end = memory.end();
         this.latestEnd = memory.latestEnd();
         this.endMillis = memory.millis();
@@ -56,7 +60,7 @@ public final class Absence {
                 now -> {
                     end = now;
                     latestEnd = now;
-                    endMillis = System.currentTimeMillis();
+                    endMillis = host.millis();
                     onEnd.run();
                 },
                 onFailure);

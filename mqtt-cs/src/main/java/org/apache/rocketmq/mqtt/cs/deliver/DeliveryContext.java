@@ -38,7 +38,7 @@ final class DeliveryContext {
         this.writer = writer;
         this.receipts = new ReceiptReporter(loop, receiver);
         this.output = new SessionOutput(loop, owner, outlet, receiver, writer, receipts);
-        this.omissions = new Omissions(outlet, receiver, meters, loop.tracer);
+        this.omissions = new Omissions(loop.host, outlet, receiver, meters, loop.tracer);
     }
 
     /** Whether the session has ended. */

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.Arrays;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -32,7 +33,7 @@ public final class DeliveryMeters {
     final Counter windowsFull;
     final Counter cursorResets;
     final Counter orderGivenUp;
-    final LogThrottle orderGivenUpLog = LogThrottle.everyTenSeconds(System::nanoTime);
+    final LogThrottle orderGivenUpLog;
     final Counter readRetries;
     final Counter unexpectedAcks;
     final Counter retainedDelivered;
@@ -43,7 +44,8 @@ public final class DeliveryMeters {
     final Gauge inflight;
     private final List<Counter> delivered;
 
-    public DeliveryMeters(Meters meters) {
+    public DeliveryMeters(Host host, Meters meters) {
+        this.orderGivenUpLog = LogThrottle.everyTenSeconds(host::nanos);
         replayed = meters.counter("mqtt_replayed");
         replayWaits = meters.counter("mqtt_replay_waits");
         early = meters.counter("mqtt_deliver_from_memory");

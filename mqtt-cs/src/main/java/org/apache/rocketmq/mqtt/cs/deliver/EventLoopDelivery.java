@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Replays;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -23,6 +24,7 @@ import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
  */
 public final class EventLoopDelivery {
 
+    final Host host;
     final EventExecutor executor;
     final ConnectSettings settings;
     final DeliveryMeters meters;
@@ -40,6 +42,7 @@ public final class EventLoopDelivery {
 
     /** Without replays and receipts. */
     public EventLoopDelivery(
+            Host host,
             ConnectSettings settings,
             LightQueues queues,
             RetryStore retries,
@@ -49,6 +52,7 @@ public final class EventLoopDelivery {
             DeliveryMeters meters,
             EventExecutor executor) {
         this(
+                host,
                 settings,
                 new Stores(
                         queues, retries, sessions, DevicePorts.NONE.replays(), (client, message, outcome) -> {}, cache),
@@ -67,7 +71,13 @@ public final class EventLoopDelivery {
 
     /** @param meters shared by all event loops */
     public EventLoopDelivery(
-            ConnectSettings settings, Stores stores, Tracer tracer, DeliveryMeters meters, EventExecutor executor) {
+            Host host,
+            ConnectSettings settings,
+            Stores stores,
+            Tracer tracer,
+            DeliveryMeters meters,
+            EventExecutor executor) {
+        this.host = host;
         this.executor = executor;
         this.settings = settings;
         this.meters = meters;
@@ -78,7 +88,11 @@ public final class EventLoopDelivery {
         this.receipts = stores.receipts;
         this.cache = stores.cache;
         this.tracer = tracer;
-        this.scheduler = new SessionScheduler(executor);
+        this.scheduler = new SessionScheduler(host, executor);
+    }
+
+    public Host host() {
+        return host;
     }
 
     public MessageCache cache() {

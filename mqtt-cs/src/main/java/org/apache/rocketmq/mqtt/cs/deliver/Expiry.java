@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.InstantSource;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 
@@ -34,7 +35,7 @@ public final class Expiry {
     }
 
     /** Most messages never expire and need no clock. */
-    public static boolean hasPassed(long expiresAtMillis) {
-        return expiresAtMillis != 0 && expiresAtMillis <= System.currentTimeMillis();
+    public static boolean hasPassed(long expiresAtMillis, InstantSource clock) {
+        return expiresAtMillis != 0 && expiresAtMillis <= clock.millis();
     }
 }

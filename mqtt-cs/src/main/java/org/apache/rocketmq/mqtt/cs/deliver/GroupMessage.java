@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import java.time.InstantSource;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -42,8 +43,8 @@ public record GroupMessage(
         return new GroupMessage(group, packetId, qos, source, content, expiresAtMillis, true, storedAtMillis);
     }
 
-    public boolean hasExpired() {
-        return Expiry.hasPassed(expiresAtMillis);
+    public boolean hasExpired(InstantSource clock) {
+        return Expiry.hasPassed(expiresAtMillis, clock);
     }
 
     /** Moves the message from the group's session to that of a member. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.deliver;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Omission;
 import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class OmissionReporter {
 
+    private final Host host;
     private final Omissions omissions;
     private final QueueProgress source;
     private @Nullable OmittedMessages last;
     private long reportedAtMillis;
 
-    OmissionReporter(Omissions omissions, QueueProgress source) {
+    OmissionReporter(Host host, Omissions omissions, QueueProgress source) {
+        this.host = host;
         this.omissions = omissions;
         this.source = source;
     }
@@ -34,7 +37,7 @@ final class OmissionReporter {
             return;
         }
         last = OmittedMessages.single(source.queue(), source.broker(), message.commitLogOffset(), why);
-        reportedAtMillis = System.currentTimeMillis();
+        reportedAtMillis = host.millis();
         omissions.report(last);
     }
 

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import java.util.List;
 import java.util.Locale;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -17,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** Decides which messages the receiver of a session does not get, counts them and reports them. Event loop only. */
 final class Omissions {
 
+    private final Host host;
     private final Outlet outlet;
     private final Receiver receiver;
     private final DeliveryMeters meters;
     private final Tracer tracer;
 
-    Omissions(Outlet outlet, Receiver receiver, DeliveryMeters meters, Tracer tracer) {
+    Omissions(Host host, Outlet outlet, Receiver receiver, DeliveryMeters meters, Tracer tracer) {
+        this.host = host;
         this.outlet = outlet;
         this.receiver = receiver;
         this.meters = meters;
@@ -37,7 +40,7 @@ final class Omissions {
      */
     @Nullable
     Omission check(Message message, long expiresAtMillis, Qos qos, List<SubscriptionOptions> options) {
-        if (Expiry.hasPassed(expiresAtMillis)) { // [MQTT5-3.3.2-5]
+        if (Expiry.hasPassed(expiresAtMillis, host)) { // [MQTT5-3.3.2-5]
             meters.expired.increment();
             return Omission.EXPIRED;
         }

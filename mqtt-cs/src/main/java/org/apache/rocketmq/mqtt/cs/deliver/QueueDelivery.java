@@ -320,7 +320,8 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
         if (why == Omission.STORED_WHILE_AWAY) {
             subscription.missed(message, broker);
         } else {
-            omissions = omissions == null ? new OmissionReporter(context.omissions, this) : omissions;
+            omissions =
+                    omissions == null ? new OmissionReporter(context.loop.host, context.omissions, this) : omissions;
             omissions.report(message, why, source.isEarly());
         }
         boolean unused = isRetry(message) && copies().isAcknowledged(message); // the copy has been read

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -94,7 +95,7 @@ final class QueueWatch implements QueueListener {
         }
         subscription.index = subscriptions.size();
         subscriptions.add(subscription);
-        queueByBroker.values().forEach(subscription::messagesArrived);
+        new TreeMap<>(queueByBroker).values().forEach(subscription::messagesArrived);
     }
 
     /** @return whether that was the last subscription; the watch is closed then */

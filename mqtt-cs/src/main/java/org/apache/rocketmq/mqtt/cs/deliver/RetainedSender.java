@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -264,7 +265,7 @@ public final class RetainedSender extends MessageSource {
             RetainedStore store,
             Consumer<Runnable> afterBacklog) {
         Map<QueueSubscription, List<RetainedQuery>> moved = Stream.concat(withPage.stream(), withoutPage.stream())
-                .collect(Collectors.groupingBy(query -> query.subscription));
+                .collect(Collectors.groupingBy(query -> query.subscription, LinkedHashMap::new, Collectors.toList()));
         List<RetainedQuery> withoutRevision = new ArrayList<>(0);
         for (QueueSubscription subscription : subscriptions) {
             QueueName name = RetainedPosition.nameFor(subscription.queue);

@@ -117,7 +117,7 @@ final class RetryQueue {
 
     private void sendAgain(Wait wait, StoredMessage stored) {
         Message message = stored.message();
-        boolean hasExpired = message.properties().isExpired(System.currentTimeMillis());
+        boolean hasExpired = message.properties().isExpired(context.loop.host.millis());
         if (hasExpired || attempts(wait, stored) >= context.loop.settings.maxAttempts()) {
             if (wait.isIgnored() && inflight.canMove()) { // the retry queue drops and reports an expired message
                 store(wait.delivery, message, attempts(wait, stored));
@@ -282,7 +282,7 @@ final class RetryQueue {
         for (int i = 1; i < copy.attempts() && delay.compareTo(MAX_RETRY_DELAY) < 0; i++) {
             delay = delay.multipliedBy(2);
         }
-        long waited = Math.max(0, System.currentTimeMillis() - copy.storedAtMillis());
+        long waited = Math.max(0, context.loop.host.millis() - copy.storedAtMillis());
         return waited >= delay.toMillis() ? Duration.ZERO : delay.minusMillis(waited);
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 
@@ -21,6 +22,7 @@ final class SessionScheduler implements Runnable {
     /** The first message of a queue costs a session much more than a later one, and a command needs several runs. */
     private static final int BROADCAST_SESSIONS_PER_RUN = 32;
 
+    private final Host host;
     private final EventExecutor loop;
     /** Sessions with something to deliver, each at most once. */
     private final ArrayDeque<Session> ready = new ArrayDeque<>();
@@ -39,7 +41,8 @@ final class SessionScheduler implements Runnable {
         SessionOwner owner();
     }
 
-    SessionScheduler(EventExecutor loop) {
+    SessionScheduler(Host host, EventExecutor loop) {
+        this.host = host;
         this.loop = loop;
     }
 
@@ -69,7 +72,7 @@ final class SessionScheduler implements Runnable {
 
     @Override
     public void run() {
-        nowMillis = System.currentTimeMillis();
+        nowMillis = host.millis();
         serve(ready, MESSAGES_PER_RUN);
         serve(inBroadcast, BROADCAST_SESSIONS_PER_RUN);
         scheduled = !ready.isEmpty() || !inBroadcast.isEmpty();

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.rocketmq.mqtt.common.internal.GroupIds;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -394,7 +393,7 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     /** What the next gateway needs; null if the client has unsubscribed. Nothing may be sent afterwards. */
     @Nullable
     GroupMove departure() {
-        departure = stopped ? null : unanswered(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+        departure = stopped ? null : unanswered(context.loop.host.random().nextLong(1, Long.MAX_VALUE));
         return departure;
     }
 

@@ -50,7 +50,7 @@ final class ForwardBatches implements Outlet {
     private final SessionOwner owner;
     private final Meters.Counter accepted;
     private final Meters.Counter deadLetters;
-    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle log;
     private @Nullable SessionDelivery delivery;
     private List<Item> collected = new ArrayList<>();
     private long bytes;
@@ -66,6 +66,7 @@ final class ForwardBatches implements Outlet {
         this.forward = forward;
         this.target = target;
         this.loop = loop;
+        this.log = LogThrottle.everyTenSeconds(loop.host()::nanos);
         this.owner = owner;
         this.accepted = loop.ports().meters().counter("mqtt_forwarded", "result", "accepted");
         this.deadLetters = loop.ports().meters().counter("mqtt_forwarded", "result", "dead_letter");

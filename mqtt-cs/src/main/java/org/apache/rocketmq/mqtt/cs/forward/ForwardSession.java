@@ -137,7 +137,7 @@ final class ForwardSession implements SessionOwner {
         outlet.takeFrom(started);
         batches = outlet;
         delivery = started;
-        Absence none = new Absence(queues, this); // never ended, so no message counts as missed
+        Absence none = new Absence(loop.host(), queues, this); // never ended, so no message counts as missed
         StartPoint now = queues.recentPoint();
         for (TopicFilter filter : forward.filters()) {
             QueueName queue = queues.queueOf(filter);

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +24,14 @@ final class Balancer {
     private static final Comparator<GatewayLink> BEST_FIRST =
             Comparator.comparing(GatewayLink::isHealthy).reversed().thenComparing(BY_SIZE);
 
+    private final Host host;
     final MovePace pace;
 
     private final List<GatewayLink> links = new ArrayList<>();
     private final int maxMoves;
 
-    Balancer(int eventLoops) {
+    Balancer(Host host, int eventLoops) {
+        this.host = host;
         this.maxMoves = Math.max(MovePace.FEWEST, MOVES_OF_FRONT / eventLoops);
         this.pace = new MovePace(maxMoves);
     }
@@ -37,7 +39,7 @@ final class Balancer {
     /** The position is random, so that not all event loops prefer the same of two equal gateways. */
     void add(GatewayLink link) {
         pace.restart();
-        links.add(ThreadLocalRandom.current().nextInt(links.size() + 1), link);
+        links.add(host.random().nextInt(links.size() + 1), link);
     }
 
     void remove(GatewayLink link) {

@@ -16,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.LogText;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.codec.Fault;
 import org.apache.rocketmq.mqtt.cs.front.FrontMeters.Reason;
 import org.apache.rocketmq.mqtt.cs.link.LinkFrame;
@@ -242,7 +241,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
             return;
         }
         if (!isSlow && loop.budget().isScarce()) { // the first credit cannot be taken back
-            SocketIo.limitUnsent(channel, LinkFrame.WINDOW * 2L);
+            router.loop.network().limitUnsent(channel, LinkFrame.WINDOW * 2L);
         }
         isSlow = true;
         boolean fits = addMemory(size + WRITE_OVERHEAD);

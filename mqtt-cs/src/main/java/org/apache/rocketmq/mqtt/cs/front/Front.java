@@ -10,18 +10,23 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.LogText;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
@@ -37,6 +42,8 @@ public final class Front implements AutoCloseable {
     /** A stream can exceed its credit by one read. */
     private static final int MAX_READ_BYTES = 16 << 10;
 
+    private final Host host;
+    private final Network network;
     private final ConnectSettings settings;
     private final long bufferBytes;
     private final FrontMeters meters;
@@ -48,25 +55,28 @@ public final class Front implements AutoCloseable {
     private final Transports transports;
     private final EventLoopGroup acceptor;
     final EventLoopGroup workers;
-    private final Map<EventExecutor, Router> routers = new HashMap<>();
-    private final ServerSockets listening = new ServerSockets();
+    private final Map<EventExecutor, Router> routers = new LinkedHashMap<>();
+    private final ServerSockets listening;
 
     /** @throws GatewayException FATAL if the address of a gateway or a TLS file is invalid */
-    public Front(FrontSettings settings, Meters meters) {
-        this(settings, meters, Runtime.getRuntime().maxMemory() / 4);
+    public Front(Host host, Network network, FrontSettings settings, Meters meters) {
+        this(host, network, settings, meters, Runtime.getRuntime().maxMemory() / 4);
     }
 
-    Front(FrontSettings front, Meters meters, long bufferBytes) {
+    Front(Host host, Network network, FrontSettings front, Meters meters, long bufferBytes) {
+        this.host = host;
+        this.network = network;
+        this.listening = new ServerSockets(host, network);
         this.settings = front.clients();
         this.bufferBytes = bufferBytes;
-        this.meters = new FrontMeters(meters);
-        this.limiter = new ConnectionLimiter(settings, meters, () -> false, TrafficObserver.NONE);
-        this.gateways = new GatewayAddresses(front.gateways());
+        this.meters = new FrontMeters(host, meters);
+        this.limiter = new ConnectionLimiter(host, settings, meters, () -> false, TrafficObserver.NONE);
+        this.gateways = new GatewayAddresses(host, front.gateways());
         this.states = new GatewayStates(settings.eventLoops());
-        this.side = LinkSide.ofFront(front.security(), meters);
-        this.transports = new Transports(settings.listeners(), settings.maxPacketSize(), meters);
-        this.acceptor = SocketIo.newGroup(1, "front-acceptor");
-        this.workers = SocketIo.newGroup(settings.eventLoops(), "front-loop");
+        this.side = LinkSide.ofFront(host, front.security(), meters);
+        this.transports = new Transports(host, settings.listeners(), settings.maxPacketSize(), meters);
+        this.acceptor = network.newLoops(1, "front-acceptor");
+        this.workers = network.newLoops(settings.eventLoops(), "front-loop");
         meters.gauge("mqtt_front_gateways", states::ready);
     }
 
@@ -78,7 +88,8 @@ public final class Front implements AutoCloseable {
     public void start() {
         gateways.start();
         workers.forEach(loop -> startLoop((EventLoop) loop));
-        ServerBootstrap bootstrap = ServerSockets.bootstrap(acceptor, workers)
+        ServerBootstrap bootstrap = listening
+                .bootstrap(acceptor, workers)
                 .childOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new AdaptiveRecvByteBufAllocator(64, 2_048, MAX_READ_BYTES).maxMessagesPerRead(4))
@@ -98,6 +109,8 @@ public final class Front implements AutoCloseable {
     private void startLoop(EventLoop executor) {
         BufferLimit budget = new BufferLimit(bufferBytes / settings.eventLoops());
         FrontLoop loop = new FrontLoop(
+                host,
+                network,
                 executor,
                 new DefaultChannelGroup(executor, true),
                 settings.connectTimeout(),
@@ -151,18 +164,20 @@ public final class Front implements AutoCloseable {
         gateways.close();
         stopLinks();
         transports.close();
-        acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-        routers.forEach((loop, router) -> loop.submit(router::close).syncUninterruptibly());
-        workers.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        Blocking.shutDown(host, acceptor);
+        routers.forEach((loop, router) -> host.join(CompletableFuture.runAsync(router::close, loop)));
+        Blocking.shutDown(host, workers);
     }
 
     private void stopLinks() {
-        long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
+        long deadline = host.nanos() + settings.closeTimeout().toNanos();
         List<ChannelFuture> ends = new ArrayList<>();
         int perSecond = settings.drainPerSecond() / settings.eventLoops();
-        routers.forEach((loop, router) -> ends.addAll(loop.submit(() -> router.stop(perSecond, settings.closeTimeout()))
-                .syncUninterruptibly()
-                .getNow()));
-        ends.forEach(end -> end.awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+        routers.forEach((loop, router) -> ends.addAll(
+                host.join(CompletableFuture.supplyAsync(() -> router.stop(perSecond, settings.closeTimeout()), loop))));
+        Blocking.await(
+                host,
+                Stages.all(ends.stream().map(Blocking::endOf).toList()),
+                Duration.ofNanos(deadline - host.nanos()));
     }
 }

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.cs.front;
 import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.guard.ConnectionLimiter;
 import org.apache.rocketmq.mqtt.cs.link.BufferLimit;
 import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
@@ -14,6 +16,8 @@ import org.apache.rocketmq.mqtt.cs.transport.TlsHandshakeQueue;
  * @param channels all clients and links
  */
 record FrontLoop(
+        Host host,
+        Network network,
         EventLoop executor,
         ChannelGroup channels,
         Duration connectTimeout,

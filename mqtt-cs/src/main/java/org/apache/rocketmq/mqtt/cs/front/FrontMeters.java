@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.front;
 
 import io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
@@ -28,12 +29,12 @@ final class FrontMeters {
     private final Counter slowMoves;
     private final EventLog closed;
 
-    FrontMeters(Meters meters) {
+    FrontMeters(Host host, Meters meters) {
         connections = new Gauge(meters, "mqtt_front_connections");
         waiting = new Gauge(meters, "mqtt_front_waiting");
         moves = meters.counter("mqtt_front_moves");
         slowMoves = meters.counter("mqtt_front_slow_moves");
-        closed = new EventLog(LoggerFactory.getLogger(FrontMeters.class), Level.INFO, System::nanoTime)
+        closed = new EventLog(LoggerFactory.getLogger(FrontMeters.class), Level.INFO, host::nanos)
                 .with(Reason.class, reason -> meters.counter("mqtt_front_closed", "reason", reason));
     }
 

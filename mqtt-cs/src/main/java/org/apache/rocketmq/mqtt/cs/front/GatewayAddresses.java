@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
@@ -24,10 +25,12 @@ final class GatewayAddresses implements AutoCloseable {
 
     private final List<PeerAddress> names;
     private final Map<PeerAddress, List<InetSocketAddress>> resolved = new ConcurrentHashMap<>();
-    private final LogThrottle throttle = new LogThrottle(System::nanoTime);
-    private final ThreadScheduler thread = new ThreadScheduler("front-resolver");
+    private final LogThrottle throttle;
+    private final ThreadScheduler thread;
 
-    GatewayAddresses(List<String> gateways) {
+    GatewayAddresses(Host host, List<String> gateways) {
+        this.throttle = new LogThrottle(host::nanos);
+        this.thread = host.newScheduler("front-resolver");
         this.names = gateways.stream().map(text -> PeerAddress.parse(text, 0)).toList();
     }
 

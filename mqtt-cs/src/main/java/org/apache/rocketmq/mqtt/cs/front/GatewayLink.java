@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
@@ -153,7 +154,7 @@ final class GatewayLink extends LinkHandler {
     /** In random order, because clients that have connected together are often busy together. */
     private void chooseCandidates() {
         List<Integer> all = new ArrayList<>(streams.keySet());
-        Collections.shuffle(all);
+        Collections.shuffle(all, new Random(router.loop.host().random().nextLong()));
         candidates.clear();
         candidates.addAll(all);
     }

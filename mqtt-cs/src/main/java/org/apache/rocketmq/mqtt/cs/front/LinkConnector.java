@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.link.LinkSide;
 
 /**
@@ -36,7 +35,7 @@ final class LinkConnector {
         this.states = states;
         this.bootstrap = new Bootstrap()
                 .group(router.loop.executor())
-                .channel(SocketIo.CHANNEL)
+                .channelFactory(router.loop.network()::newSocket)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 // an attempt can get the port of a stopped gateway on this host, and must not block it
                 .option(ChannelOption.SO_REUSEADDR, true);

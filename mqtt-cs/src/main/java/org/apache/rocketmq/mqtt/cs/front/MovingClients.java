@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.front;
 
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,10 +21,10 @@ final class MovingClients {
     private static final long SETTLING_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** With the time when the move began. */
-    private final Map<ClientHandler, Long> moving = new HashMap<>();
+    private final Map<ClientHandler, Long> moving = new LinkedHashMap<>();
 
     /** With the time when the move ended. */
-    private final Map<ClientHandler, Long> settling = new HashMap<>();
+    private final Map<ClientHandler, Long> settling = new LinkedHashMap<>();
 
     /** Does nothing if the client is moving already. */
     void begin(ClientHandler client, long now) {

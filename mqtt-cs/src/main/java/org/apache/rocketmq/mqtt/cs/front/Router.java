@@ -36,7 +36,7 @@ final class Router {
 
     Router(FrontLoop loop, int eventLoops) {
         this.loop = loop;
-        this.balancer = new Balancer(eventLoops);
+        this.balancer = new Balancer(loop.host(), eventLoops);
     }
 
     void linked(GatewayLink link) {

@@ -6,8 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
@@ -27,6 +29,7 @@ final class ExpectedMembers {
     /** How long new messages wait for earlier ones that a member may give back. */
     private static final long ORDER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    private final Host host;
     private final GroupDispatcher dispatcher;
     private final LongSupplier clock;
 
@@ -77,7 +80,8 @@ final class ExpectedMembers {
     }
 
     /** @param clock in nanoseconds */
-    ExpectedMembers(GroupDispatcher dispatcher, LongSupplier clock) {
+    ExpectedMembers(Host host, GroupDispatcher dispatcher, LongSupplier clock) {
+        this.host = host;
         this.dispatcher = dispatcher;
         this.clock = clock;
     }
@@ -98,9 +102,7 @@ final class ExpectedMembers {
         inherited = substitute;
         inheritedAt = clock.getAsLong();
         handover.moves().forEach((move, until) -> {
-            long nanos = move == Kept.NO_MOVE
-                    ? NOTICE_NANOS
-                    : TimeUnit.MILLISECONDS.toNanos(until - System.currentTimeMillis());
+            long nanos = move == Kept.NO_MOVE ? NOTICE_NANOS : TimeUnit.MILLISECONDS.toNanos(until - host.millis());
             expected.put(move, new Expected(substitute, inheritedAt + nanos));
         });
         checkOrder();
@@ -159,7 +161,7 @@ final class ExpectedMembers {
     void dropLate() {
         long now = clock.getAsLong();
         early.values().removeIf(each -> now - each.since > NOTICE_NANOS);
-        Map.copyOf(expected).forEach((move, each) -> {
+        new TreeMap<>(expected).forEach((move, each) -> {
             if (now - each.deadline >= 0) {
                 end(move);
             }
@@ -190,8 +192,8 @@ final class ExpectedMembers {
     /** See {@link GroupHandover#moves}. */
     Map<Long, Long> untilMillis() {
         Map<Long, Long> all = new HashMap<>();
-        expected.forEach((move, each) -> all.put(
-                move, System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(each.deadline - clock.getAsLong())));
+        expected.forEach((move, each) ->
+                all.put(move, host.millis() + TimeUnit.NANOSECONDS.toMillis(each.deadline - clock.getAsLong())));
         return all;
     }
 }

@@ -72,7 +72,7 @@ final class FilterSession extends GroupSession {
         GroupHandover left = GroupHandover.in(state);
         if (left != null) {
             writer().add(GroupHandover.REMOVAL);
-            wasHandedOver = left.secondsLeft() > 0;
+            wasHandedOver = left.secondsLeft(loop.host().millis()) > 0;
             handover = wasHandedOver ? left : null;
         }
         order = OrderBy.of(state.subscriptions().keySet());
@@ -84,10 +84,10 @@ final class FilterSession extends GroupSession {
             }
             routed = true;
             if (handover != null) {
-                Absence absence = new Absence(queues, this, handover.absenceEnd());
+                Absence absence = new Absence(loop.host(), queues, this, handover.absenceEnd());
                 writer().flush(() -> resume(state, absence));
             } else if (state.subscriptions().containsKey(name.filter())) {
-                Absence absence = new Absence(queues, this);
+                Absence absence = new Absence(loop.host(), queues, this);
                 // members take messages that the store must know
                 absence.end(() -> writer().flush(() -> resume(state, absence)), this::failed);
             } else {
@@ -224,7 +224,9 @@ final class FilterSession extends GroupSession {
 
     @Override
     long lastMemberLeft(boolean isAbandoned) {
-        return Math.max(expirySeconds(isAbandoned), handover == null ? 0 : handover.secondsLeft());
+        return Math.max(
+                expirySeconds(isAbandoned),
+                handover == null ? 0 : handover.secondsLeft(loop.host().millis()));
     }
 
     private long expirySeconds(boolean isAbandoned) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -32,6 +33,7 @@ final class GroupDispatcher {
     /** Most messages that wait for busy members while others get theirs. */
     private static final int MAX_WAITING = 256;
 
+    private final Host host;
     private final GroupMemory memory;
     private final Output output;
     private final MemberChooser chooser;
@@ -79,19 +81,21 @@ final class GroupDispatcher {
     }
 
     /** @param clock in nanoseconds */
-    GroupDispatcher(Output output, Distribution distribution, LongSupplier clock, MemoryBudget budget) {
-        this(output, distribution, clock, GroupMemory.ofSubscription(budget));
+    GroupDispatcher(Host host, Output output, Distribution distribution, LongSupplier clock, MemoryBudget budget) {
+        this(host, output, distribution, clock, GroupMemory.ofSubscription(budget));
     }
 
-    static GroupDispatcher ofQueue(Output output, LongSupplier clock, MemoryBudget budget) {
-        return new GroupDispatcher(output, Distribution.ROUND_ROBIN, clock, GroupMemory.ofQueue(budget));
+    static GroupDispatcher ofQueue(Host host, Output output, LongSupplier clock, MemoryBudget budget) {
+        return new GroupDispatcher(host, output, Distribution.ROUND_ROBIN, clock, GroupMemory.ofQueue(budget));
     }
 
-    private GroupDispatcher(Output output, Distribution distribution, LongSupplier clock, GroupMemory memory) {
+    private GroupDispatcher(
+            Host host, Output output, Distribution distribution, LongSupplier clock, GroupMemory memory) {
+        this.host = host;
         this.memory = memory;
         this.output = output;
         this.clock = clock;
-        this.chooser = new MemberChooser(distribution);
+        this.chooser = new MemberChooser(host, distribution);
     }
 
     void keepOrder(OrderBy by) {
@@ -291,7 +295,7 @@ final class GroupDispatcher {
             pending.message = pending.message.redelivered();
         }
         release(pending);
-        if (pending.message.hasExpired()) {
+        if (pending.message.hasExpired(host)) {
             finish(pending);
         } else {
             waiting.put(pending.number, pending);
@@ -381,7 +385,7 @@ final class GroupDispatcher {
         boolean isFree = isAnyFree();
         while (isFree && all.hasNext()) {
             PendingMessage next = all.next();
-            if (next.message.hasExpired()) { // [MQTT5-3.3.2-5]
+            if (next.message.hasExpired(host)) { // [MQTT5-3.3.2-5]
                 all.remove();
                 output.expired();
                 finish(next);

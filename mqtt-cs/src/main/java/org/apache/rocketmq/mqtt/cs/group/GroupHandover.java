@@ -48,9 +48,9 @@ record GroupHandover(
     }
 
     /** How long members may still come, rounded up; 0 if the time is over. */
-    long secondsLeft() {
+    long secondsLeft(long nowMillis) {
         long last = moves.values().stream().mapToLong(until -> until).max().orElse(0);
-        return Math.max(0, (last - System.currentTimeMillis() + 999) / 1_000);
+        return Math.max(0, (last - nowMillis + 999) / 1_000);
     }
 
     List<Delivery> sorted(List<Delivery> inflight) {

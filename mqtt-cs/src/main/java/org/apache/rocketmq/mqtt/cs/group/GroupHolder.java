@@ -83,11 +83,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
         if (name.isQueue()) {
             QueueSession queue = new QueueSession(name, loop, this);
             this.dispatcher = GroupDispatcher.ofQueue(
-                    this, loop::nanoTime, loop.delivery().cache().budget());
+                    loop.host(), this, loop::nanoTime, loop.delivery().cache().budget());
             this.rules = new QueueRequests(queue, dispatcher);
             this.session = queue;
         } else {
             this.dispatcher = new GroupDispatcher(
+                    loop.host(),
                     this,
                     loop.settings().sharedDistribution(),
                     loop::nanoTime,
@@ -95,7 +96,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             this.rules = GroupRules.OF_SUBSCRIPTION;
             this.session = new FilterSession(name, loop, this);
         }
-        this.expected = new ExpectedMembers(dispatcher, loop::nanoTime);
+        this.expected = new ExpectedMembers(loop.host(), dispatcher, loop::nanoTime);
         this.remote = new RemoteMembers(name, loop, peers, this, dispatcher, task -> run(() -> changeRemote(task)));
     }
 
@@ -421,7 +422,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             if (remote.exist() || moves.containsKey(Kept.NO_MOVE)) {
                 moves.put(
                         Kept.NO_MOVE,
-                        System.currentTimeMillis()
+                        loop.host().millis()
                                 + loop.settings().restarts().moveTimeout().toMillis());
             }
             session.handOver(moves, dispatcher.inOrder());

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import io.netty.util.concurrent.EventExecutor;
 import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -22,6 +23,10 @@ public record GroupServices(
         CommitTimer commits,
         GroupClaim.Factory claims,
         BiConsumer<GroupName, String> delays) {
+
+    public Host host() {
+        return delivery.host();
+    }
 
     long nanoTime() {
         return executor.ticker().nanoTime();

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.cs.share.Distribution;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +14,14 @@ final class MemberChooser {
     private static final Comparator<MemberState> BY_FREE_WINDOW = Comparator.comparingDouble(MemberState::freePart)
             .thenComparing(MemberState::givenNumber, Comparator.reverseOrder());
 
+    private final Host host;
     private final Distribution distribution;
 
     /** The member that got the last message; null if it has left. */
     private @Nullable MemberState last;
 
-    MemberChooser(Distribution distribution) {
+    MemberChooser(Host host, Distribution distribution) {
+        this.host = host;
         this.distribution = distribution;
     }
 
@@ -80,9 +82,9 @@ final class MemberChooser {
         return null;
     }
 
-    private static @Nullable MemberState anyFree(List<MemberState> members) {
+    private @Nullable MemberState anyFree(List<MemberState> members) {
         List<MemberState> free = members.stream().filter(MemberState::hasRoom).toList();
-        return free.isEmpty() ? null : free.get(ThreadLocalRandom.current().nextInt(free.size()));
+        return free.isEmpty() ? null : free.get(host.random().nextInt(free.size()));
     }
 
     private static @Nullable MemberState byHash(List<MemberState> members, String key) {

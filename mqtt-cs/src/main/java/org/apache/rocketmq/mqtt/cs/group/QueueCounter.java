@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -34,6 +35,7 @@ final class QueueCounter implements Outlet {
     private static final int MOST_MESSAGES = 10_000;
     private static final long MOST_BYTES = 4 << 20;
 
+    private final Host host;
     private final QueueContent content;
     private long messages;
     private long bytes;
@@ -41,7 +43,8 @@ final class QueueCounter implements Outlet {
     /** @param isComplete whether all known messages were read */
     record Total(long messages, boolean isComplete) {}
 
-    QueueCounter(QueueContent content) {
+    QueueCounter(Host host, QueueContent content) {
+        this.host = host;
         this.content = content;
     }
 
@@ -58,8 +61,11 @@ final class QueueCounter implements Outlet {
         Map<QueueName, Map<String, List<Long>>> sent = new HashMap<>();
         List<QueueSubscription> read = new ArrayList<>();
         DeliveryReport.positions(session.delivery()).forEach((queue, position) -> {
-            QueueSubscription each =
-                    reader.resume(queue, position.next(), new Absence(session.queues, session), Qos.AT_LEAST_ONCE);
+            QueueSubscription each = reader.resume(
+                    queue,
+                    position.next(),
+                    new Absence(session.loop.host(), session.queues, session),
+                    Qos.AT_LEAST_ONCE);
             TopicFilter filter = filters.get(queue);
             if (filter != null) {
                 each.grant(new Subscription(filter, Qos.AT_LEAST_ONCE));
@@ -82,7 +88,7 @@ final class QueueCounter implements Outlet {
     @Override
     public void send(OutgoingMessage outgoing) {
         bytes += outgoing.message().weight();
-        if (content.includes(outgoing) && !Expiry.hasPassed(content.expiryOf(outgoing))) {
+        if (content.includes(outgoing) && !Expiry.hasPassed(content.expiryOf(outgoing), host)) {
             messages++;
         }
     }

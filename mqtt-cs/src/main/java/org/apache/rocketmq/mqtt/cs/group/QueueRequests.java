@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +35,7 @@ final class QueueRequests implements GroupRules {
 
     private final QueueSession session;
     private final GroupDispatcher dispatcher;
-    private final Map<GroupMember, Asked> latest = new HashMap<>();
+    private final Map<GroupMember, Asked> latest = new LinkedHashMap<>();
     private final Set<GroupMember> dismissed = new HashSet<>();
     private CompletableFuture<?> last;
     private List<QueueDefinition.Gap> passedBefore = List.of();

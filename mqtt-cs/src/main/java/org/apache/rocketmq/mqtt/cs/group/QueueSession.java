@@ -78,7 +78,7 @@ final class QueueSession extends GroupSession {
                 () -> Stages.all(definition.filters().stream()
                                 .map(this::addRoute)
                                 .toList())
-                        .thenCompose(added -> queues.currentPoint(System.nanoTime())),
+                        .thenCompose(added -> queues.currentPoint(loop.host().nanos())),
                 now -> {
                     findRepeats(stored, now);
                     writer().flush(() -> resume(stored, definition));
@@ -88,7 +88,7 @@ final class QueueSession extends GroupSession {
     private void findRepeats(SessionState stored, StartPoint now) {
         Nodes nodes = loop.ports().nodes();
         boolean isAlone = nodes.living().stream().allMatch(node -> node.name().equals(nodes.self()));
-        repeats = PossibleRepeats.after(stored, now, System.currentTimeMillis(), isAlone);
+        repeats = PossibleRepeats.after(stored, now, loop.host().millis(), isAlone);
         replace(PossibleRepeats.marksIn(stored), repeats.marks(), now);
     }
 
@@ -123,7 +123,12 @@ final class QueueSession extends GroupSession {
     }
 
     private QueueSubscription read(QueueName queue, StartPoint from) {
-        return delivery().resume(queue, from, new Absence(queues, this), QOS); // never ended, so no message is missed
+        return delivery()
+                .resume(
+                        queue,
+                        from,
+                        new Absence(loop.host(), queues, this),
+                        QOS); // never ended, so no message is missed
     }
 
     private void use(@Nullable QueueDefinition definition) {
@@ -169,7 +174,7 @@ final class QueueSession extends GroupSession {
 
     /** The messages that the session has not taken yet. */
     CompletionStage<QueueCounter.Total> count() {
-        return new QueueCounter(Objects.requireNonNull(content)).count(this);
+        return new QueueCounter(loop.host(), Objects.requireNonNull(content)).count(this);
     }
 
     /** Changes the definition at the present end of the logs, for a filter that is bound from then on or until then. */
@@ -253,7 +258,7 @@ final class QueueSession extends GroupSession {
     /** Moves all positions to the present. */
     CompletionStage<Void> skipAll(QueueDefinition definition) {
         return now(definition.filters().get(0)).thenCompose(now -> {
-            Map.copyOf(subscriptions).forEach((filter, subscription) -> {
+            new HashMap<>(subscriptions).forEach((filter, subscription) -> {
                 StartPoint from = notBefore(subscription, now);
                 unsubscribe(filter);
                 add(filter, from);

@@ -271,7 +271,8 @@ final class RemoteGroup implements GroupConnection {
         } else {
             Claim group = new Claim(name.session(), entry.epoch());
             // the other gateway gives no expired messages
-            long expiresAt = Expiry.whileConnected(stored.get().head(), System.currentTimeMillis());
+            long expiresAt =
+                    Expiry.whileConnected(stored.get().head(), loop.host().millis());
             remote.member.take(List.of(new GroupMessage(
                     group,
                     entry.packetId(),

@@ -200,7 +200,7 @@ final class RemoteMembers {
     }
 
     private void leave(Gateway gateway) {
-        Set.copyOf(gateway.members.keySet()).forEach(number -> leave(gateway, number, true));
+        List.copyOf(gateway.members.keySet()).forEach(number -> leave(gateway, number, true));
     }
 
     void leave(String node, GroupCall.Leave call) {

@@ -7,13 +7,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.util.AttributeKey;
-import io.netty.util.concurrent.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
@@ -47,13 +47,14 @@ public final class ConnectionLimiter {
     /** A rate limiter that was not used for a second is the same as a new one. */
     private static final Duration RATE_LIFETIME = Duration.ofSeconds(2);
 
+    private final Host host;
     private final int maxConnections;
     private final ConnectionLimits limits;
     private final EventLog rejections;
     private final BooleanSupplier overloaded;
     private final TrafficObserver observer;
     private volatile BooleanSupplier draining = () -> false;
-    private final SipHash hash = SipHash.withRandomKey();
+    private final SipHash hash;
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger pending = new AtomicInteger();
     private final RateLimiter rate;
@@ -101,11 +102,13 @@ public final class ConnectionLimiter {
 
     /** @param overloaded whether the node is too busy for new clients */
     public ConnectionLimiter(
-            ConnectSettings settings, Meters meters, BooleanSupplier overloaded, TrafficObserver observer) {
+            Host host, ConnectSettings settings, Meters meters, BooleanSupplier overloaded, TrafficObserver observer) {
+        this.host = host;
+        this.hash = SipHash.withKeyFrom(host.secrets());
         this.observer = observer;
         this.maxConnections = settings.maxConnections();
         this.limits = settings.connectionLimits();
-        this.rejections = new EventLog(LOG, Level.WARN, System::nanoTime).with(RejectReason.class, meters::discard);
+        this.rejections = new EventLog(LOG, Level.WARN, host::nanos).with(RejectReason.class, meters::discard);
         this.overloaded = overloaded;
         this.rate = new RateLimiter(limits.maxPerSecond());
         this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
@@ -332,7 +335,7 @@ public final class ConnectionLimiter {
                 + " banned-addresses=" + banned(addressBans);
     }
 
-    private static long banned(BanList bans) {
-        return bans.size(Ticker.systemTicker().nanoTime());
+    private long banned(BanList bans) {
+        return bans.size(host.nanos());
     }
 }

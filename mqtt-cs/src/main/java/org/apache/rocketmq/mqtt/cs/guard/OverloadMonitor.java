@@ -7,6 +7,8 @@ import io.netty.util.internal.PlatformDependent;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.MessageStore;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
@@ -27,6 +29,7 @@ public final class OverloadMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(OverloadMonitor.class);
     private static final long PERIOD_MILLIS = 100;
 
+    private final Host host;
     private final OverloadSettings settings;
     private final Counter pauses;
     private final List<LoopLag> lags = new CopyOnWriteArrayList<>();
@@ -40,7 +43,8 @@ public final class OverloadMonitor {
 
     private long beganAt;
 
-    public OverloadMonitor(OverloadSettings settings, Meters meters) {
+    public OverloadMonitor(Host host, OverloadSettings settings, Meters meters) {
+        this.host = host;
         this.settings = settings;
         this.pauses = meters.counter("mqtt_overload_pauses");
         for (OverloadSignal signal : OverloadSignal.values()) {
@@ -53,7 +57,7 @@ public final class OverloadMonitor {
         if (OverloadSignal.STORE_LATENCY.throttleFrom(settings) == 0) {
             return store;
         }
-        StoreLatency measured = new StoreLatency(store, System::nanoTime, settings.storeLatency());
+        StoreLatency measured = new StoreLatency(store, host::nanos, settings.storeLatency());
         storeLatency = measured;
         return measured;
     }
@@ -69,18 +73,20 @@ public final class OverloadMonitor {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void start(EventExecutor thread, Iterable<? extends EventExecutor> loops) {
         loops.forEach(loop -> lags.add(LoopLag.start(loop)));
-        HeapUse heap = HeapUse.ofThisProcess();
+        LongSupplier heap = settings.heapPercent() == 0 ? () -> 0 : HeapUse.ofThisProcess()::percentUsed;
         long maxDirect = Math.max(1, PlatformDependent.maxDirectMemory());
         thread.scheduleWithFixedDelay(
                 () -> measureAndUpdate(heap, maxDirect), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void measureAndUpdate(HeapUse heap, long maxDirect) {
+    private void measureAndUpdate(LongSupplier heap, long maxDirect) {
         try {
             StoreLatency latency = storeLatency;
             update(new LoadSample(
-                    PooledByteBufAllocator.DEFAULT.pinnedDirectMemory() * 100 / maxDirect,
-                    heap.percentUsed(),
+                    settings.directMemoryPercent() == 0
+                            ? 0
+                            : PooledByteBufAllocator.DEFAULT.pinnedDirectMemory() * 100 / maxDirect,
+                    heap.getAsLong(),
                     lags.stream().mapToLong(LoopLag::lateMillis).max().orElse(0),
                     latency == null ? 0 : latency.measure()));
         } catch (RuntimeException e) { // an exception would end the repetition
@@ -93,7 +99,7 @@ public final class OverloadMonitor {
         OverloadState now = before.next(sample, settings);
         if (before.isNormal() && !now.isNormal()) {
             peak = LoadSample.ZERO;
-            beganAt = System.nanoTime();
+            beganAt = host.nanos();
             LOG.warn("overloaded: {}; publishers are slowed (limits: {})", sample, settings);
         }
         peak = peak.max(sample);
@@ -103,7 +109,7 @@ public final class OverloadMonitor {
             LOG.warn(
                     "overload ended: {} after {} ms; highest values: {}",
                     sample,
-                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAt),
+                    TimeUnit.NANOSECONDS.toMillis(host.nanos() - beganAt),
                     peak);
             throttles.forEach(each -> PortCall.execute(each.loop, each::releaseAll));
         }

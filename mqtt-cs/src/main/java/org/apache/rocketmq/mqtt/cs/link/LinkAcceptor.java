@@ -7,17 +7,18 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.peer.PendingPeers;
 import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
@@ -27,18 +28,29 @@ import org.apache.rocketmq.mqtt.cs.transport.ServerSockets;
  * thread runs the handler.
  */
 public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
+    private final Host host;
+
     private final LinkSide side;
     private final StreamAcceptor gateway;
     private final List<EventLoop> loops = new ArrayList<>();
     private final BufferLimit budget = new BufferLimit(Runtime.getRuntime().maxMemory() / 8);
     private final PendingPeers pending;
-    private final ServerSockets listening = new ServerSockets();
-    private final ChannelGroup all = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final ChannelGroup authenticated = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final ServerSockets listening;
+    private final OpenChannels links = new OpenChannels();
+    private final OpenChannels authenticated = new OpenChannels();
 
     /** @throws GatewayException FATAL if a TLS file is invalid */
-    public LinkAcceptor(LinkSecurity security, StreamAcceptor gateway, EventLoopGroup workers, Meters meters) {
-        this.side = LinkSide.ofGateway(security, meters);
+    public LinkAcceptor(
+            Host host,
+            Network network,
+            LinkSecurity security,
+            StreamAcceptor gateway,
+            EventLoopGroup workers,
+            Meters meters) {
+        this.host = host;
+
+        this.listening = new ServerSockets(host, network);
+        this.side = LinkSide.ofGateway(host, security, meters);
         this.gateway = gateway;
         this.pending = new PendingPeers(address -> side.failed(LinkFailure.CROWDED, address, "link closed"));
         workers.forEach(loop -> loops.add((EventLoop) loop));
@@ -46,7 +58,8 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
 
     /** @throws GatewayException FATAL if the address cannot be bound */
     public InetSocketAddress bind(InetSocketAddress address, EventLoopGroup acceptor) {
-        ServerBootstrap bootstrap = ServerSockets.unlimitedBootstrap(acceptor, acceptor)
+        ServerBootstrap bootstrap = listening
+                .unlimitedBootstrap(acceptor, acceptor)
                 .handler(this)
                 .childHandler(
                         new ChannelInboundHandlerAdapter()); // Netty requires one, but channelRead passes nothing on
@@ -68,13 +81,15 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
             endPending.run();
         }));
         Collections.min(loops, Comparator.comparingLong(this::linksOf)).register(link);
-        all.add(link);
+        links.add(link);
         pending.add(link);
         link.closeFuture().addListener(closed -> endPending.run());
     }
 
     private long linksOf(EventLoop loop) {
-        return all.stream().filter(link -> link.eventLoop().equals(loop)).count();
+        return links.all().stream()
+                .filter(link -> link.eventLoop().equals(loop))
+                .count();
     }
 
     /**
@@ -82,7 +97,7 @@ public final class LinkAcceptor extends ChannelInboundHandlerAdapter {
      * bytes. Closes the remaining links after the time-out.
      */
     public void close(Duration timeout) {
-        authenticated.newCloseFuture().awaitUninterruptibly(timeout.toMillis());
-        all.close().awaitUninterruptibly();
+        Blocking.await(host, authenticated.closed(), timeout);
+        host.join(links.close(any -> true));
     }
 }

@@ -6,7 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
-import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.EventLog;
 import org.apache.rocketmq.mqtt.cs.peer.PeerHandshake;
@@ -22,24 +23,25 @@ public final class LinkSide {
     private final boolean isFront;
     private final String secret;
     private final @Nullable PeerTls tls;
-    private final SecureRandom random = new SecureRandom();
+    private final RandomGenerator random;
     private final EventLog failures;
     private volatile String lastFailure = "";
 
-    private LinkSide(boolean isFront, LinkSecurity security, Meters meters) {
+    private LinkSide(Host host, boolean isFront, LinkSecurity security, Meters meters) {
+        this.random = host.secrets();
         this.isFront = isFront;
         this.secret = security.secret();
         this.tls = security.tls() == null ? null : new PeerTls(security.tls());
-        this.failures = new EventLog(LoggerFactory.getLogger(LinkSide.class), Level.WARN, System::nanoTime)
+        this.failures = new EventLog(LoggerFactory.getLogger(LinkSide.class), Level.WARN, host::nanos)
                 .with(LinkFailure.class, reason -> meters.counter("mqtt_link_failures", "reason", reason));
     }
 
-    public static LinkSide ofFront(LinkSecurity security, Meters meters) {
-        return new LinkSide(true, security, meters);
+    public static LinkSide ofFront(Host host, LinkSecurity security, Meters meters) {
+        return new LinkSide(host, true, security, meters);
     }
 
-    static LinkSide ofGateway(LinkSecurity security, Meters meters) {
-        return new LinkSide(false, security, meters);
+    static LinkSide ofGateway(Host host, LinkSecurity security, Meters meters) {
+        return new LinkSide(host, false, security, meters);
     }
 
     /** Sets up the channel of a link before it becomes active. */

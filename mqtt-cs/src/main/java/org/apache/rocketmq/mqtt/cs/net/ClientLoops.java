@@ -2,17 +2,34 @@
 package org.apache.rocketmq.mqtt.cs.net;
 
 import io.netty.channel.EventLoopGroup;
-import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.Network;
 
 /** Owns the event loops {@code mqtt-loop-N}, which serve clients and their requests to brokers. */
 public final class ClientLoops implements AutoCloseable {
 
+    private final Host host;
+    private final Network network;
     private final EventLoopGroup group;
 
     public ClientLoops(ConnectSettings settings) {
-        this.group = SocketIo.newGroup(settings.eventLoops(), "mqtt-loop");
+        this(Host.system(), Network.system(), settings);
+    }
+
+    public ClientLoops(Host host, Network network, ConnectSettings settings) {
+        this.host = host;
+        this.network = network;
+        this.group = network.newLoops(settings.eventLoops(), "mqtt-loop");
+    }
+
+    public Host host() {
+        return host;
+    }
+
+    public Network network() {
+        return network;
     }
 
     public EventLoopGroup group() {
@@ -22,6 +39,6 @@ public final class ClientLoops implements AutoCloseable {
     /** Blocks until the threads have ended. */
     @Override
     public void close() {
-        group.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        Blocking.shutDown(host, group);
     }
 }

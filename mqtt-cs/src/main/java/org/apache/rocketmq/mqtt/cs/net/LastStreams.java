@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.net;
 
-import io.netty.channel.group.ChannelGroup;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
+import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,14 +34,14 @@ final class LastStreams {
      *
      * @param isParking whether large sessions are on their way to the metadata, which takes several rounds
      */
-    static void finish(ChannelGroup streams, Runnable hurry, BooleanSupplier isParking) {
-        if (haveLeft(streams.size(), () -> remainingAfterRound(streams), hurry, isParking)) {
+    static void finish(Host host, OpenChannels streams, Runnable hurry, BooleanSupplier isParking) {
+        if (haveLeft(streams.size(), () -> remainingAfterRound(host, streams), hurry, isParking)) {
             return;
         }
         LOG.warn("{} connections of fronts have not moved within closeTimeoutMs, closing them", streams.size());
-        streams.forEach(stream -> stream.pipeline().fireUserEventTriggered(EndRequest.STOP));
-        streams.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS);
-        streams.close().awaitUninterruptibly();
+        streams.all().forEach(stream -> stream.pipeline().fireUserEventTriggered(EndRequest.STOP));
+        Blocking.await(host, streams.closed(), Duration.ofMillis(CLOSE_MILLIS));
+        host.join(streams.close(any -> true));
     }
 
     /** @param round waits for the streams, and returns how many remain */
@@ -63,7 +66,7 @@ final class LastStreams {
         return remaining == 0;
     }
 
-    private static int remainingAfterRound(ChannelGroup streams) {
-        return streams.newCloseFuture().awaitUninterruptibly(ROUND_MILLIS) ? 0 : streams.size();
+    private static int remainingAfterRound(Host host, OpenChannels streams) {
+        return Blocking.await(host, streams.closed(), Duration.ofMillis(ROUND_MILLIS)) ? 0 : streams.size();
     }
 }

@@ -4,11 +4,11 @@ package org.apache.rocketmq.mqtt.cs.net;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.mqtt.cs.ConnectionOrigin;
+import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.apache.rocketmq.mqtt.cs.codec.PacketDecoder;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectHandler;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
@@ -23,18 +23,18 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
     private final Protocol protocol;
 
     private final Transport transport;
-    private final IdentityHashMap<EventExecutor, EventLoopServices> loops;
-    private final ChannelGroup connections;
+    private final Map<EventExecutor, EventLoopServices> loops;
+    private final OpenChannels connections;
     private final ConnectMeters meters;
-    private final IdentityHashMap<EventExecutor, TlsHandshakeQueue> handshakes;
+    private final Map<EventExecutor, TlsHandshakeQueue> handshakes;
 
     /** @param handshakes the queue of each event loop, shared by all listeners */
     ListenerPipeline(
             Transport transport,
             Protocol protocol,
-            IdentityHashMap<EventExecutor, EventLoopServices> loops,
-            IdentityHashMap<EventExecutor, TlsHandshakeQueue> handshakes,
-            ChannelGroup connections,
+            Map<EventExecutor, EventLoopServices> loops,
+            Map<EventExecutor, TlsHandshakeQueue> handshakes,
+            OpenChannels connections,
             ConnectMeters meters) {
         this.transport = transport;
         this.protocol = protocol;
@@ -80,8 +80,8 @@ final class ListenerPipeline extends ChannelInitializer<Channel> {
 
     /** The {@link Protocol} MQTT. The session's handler replaces the {@link ConnectHandler} later. */
     static void addMqtt(Channel channel, EventLoopServices loop, ConnectMeters meters) {
-        PacketDecoder decoder =
-                new PacketDecoder(channel, loop.node().settings().maxPacketSize(), loop.incompletePackets());
+        PacketDecoder decoder = new PacketDecoder(
+                loop.node().host(), channel, loop.node().settings().maxPacketSize(), loop.incompletePackets());
         channel.pipeline()
                 .addLast(Protocol.DECODER, decoder)
                 .addLast("connect", new ConnectHandler(loop, meters, channel, decoder));

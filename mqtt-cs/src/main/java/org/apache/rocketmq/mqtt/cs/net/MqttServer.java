@@ -6,13 +6,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +26,7 @@ import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LocalSubscriptions;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
 import org.apache.rocketmq.mqtt.common.internal.ServerSubscriptions;
@@ -39,13 +36,15 @@ import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.common.port.Duties;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.DrainPace;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
 import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.OpenChannels;
 import org.apache.rocketmq.mqtt.cs.Ports;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.apache.rocketmq.mqtt.cs.access.AutoSubscriptions;
 import org.apache.rocketmq.mqtt.cs.connect.ConnectMeters;
 import org.apache.rocketmq.mqtt.cs.forward.Forwarders;
@@ -77,17 +76,19 @@ public final class MqttServer implements AutoCloseable {
     private static final long MIN_WAIT_FOR_FRONTS_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MIN_WAIT_FOR_WRITES_NANOS = Duration.ofSeconds(3).toNanos();
 
+    private final Host host;
+    private final Network network;
     private final ConnectSettings settings;
     private final Ports ports;
     private final @Nullable ClientLoops sharedLoops;
     private final NodeServices node;
     private final LocalSubscriptions subscriptions;
     private volatile boolean draining;
-    private final ChannelGroup connections = new DefaultChannelGroup("mqtt", GlobalEventExecutor.INSTANCE);
-    private final IdentityHashMap<EventExecutor, EventLoopServices> loops = new IdentityHashMap<>();
+    private final OpenChannels connections = new OpenChannels();
+    private final Map<EventExecutor, EventLoopServices> loops = new LinkedHashMap<>();
     private final Map<Listener, Protocol> protocols = new LinkedHashMap<>();
 
-    private final ServerSockets listening = new ServerSockets();
+    private final ServerSockets listening;
     private final ConnectMeters connectMeters;
 
     private @Nullable Resources resources;
@@ -115,11 +116,14 @@ public final class MqttServer implements AutoCloseable {
             @Nullable ClientLoops sharedLoops,
             DevicePorts devices,
             AutoSubscriptions autoSubscriptions) {
+        this.host = sharedLoops == null ? Host.system() : sharedLoops.host();
+        this.network = sharedLoops == null ? Network.system() : sharedLoops.network();
+        this.listening = new ServerSockets(host, network);
         this.sharedLoops = sharedLoops;
         this.settings = settings;
         this.ports = ports;
         this.connectMeters = new ConnectMeters(ports.meters());
-        this.node = NodeServices.of(settings, ports, devices, autoSubscriptions);
+        this.node = NodeServices.of(host, settings, ports, devices, autoSubscriptions);
         this.subscriptions = new SubscriptionSurvey(node);
         serve(settings.listeners(), ListenerPipeline::addMqtt);
     }
@@ -135,11 +139,12 @@ public final class MqttServer implements AutoCloseable {
      * @throws GatewayException FATAL if an address or a TLS file is invalid; then all resources are released
      */
     public void start() {
-        Transports transports = new Transports(protocols.keySet(), settings.maxPacketSize(), ports.meters());
-        EventLoopGroup acceptor = SocketIo.newGroup(1, "mqtt-acceptor");
-        resources = new Resources(transports, acceptor, sharedLoops == null ? new ClientLoops(settings) : sharedLoops);
+        Transports transports = new Transports(host, protocols.keySet(), settings.maxPacketSize(), ports.meters());
+        EventLoopGroup acceptor = network.newLoops(1, "mqtt-acceptor");
+        resources = new Resources(
+                transports, acceptor, sharedLoops == null ? new ClientLoops(host, network, settings) : sharedLoops);
         EventLoopGroup workers = resources.workers.group();
-        IdentityHashMap<EventExecutor, TlsHandshakeQueue> handshakes = new IdentityHashMap<>();
+        Map<EventExecutor, TlsHandshakeQueue> handshakes = new LinkedHashMap<>();
         workers.forEach(loop -> {
             loops.put(loop, new EventLoopServices(node, loop));
             handshakes.put(loop, new TlsHandshakeQueue(loop));
@@ -153,7 +158,7 @@ public final class MqttServer implements AutoCloseable {
         tick(acceptor.next());
         node.overload().start(acceptor.next(), loops.keySet());
         node.wills().listen(loops.keySet().iterator().next());
-        LOG.debug("MQTT on {} io={} loops={}", addresses(), SocketIo.CHANNEL.getSimpleName(), settings.eventLoops());
+        LOG.debug("MQTT on {} io={} loops={}", addresses(), network, settings.eventLoops());
     }
 
     private void bind(Listener listener, ServerBootstrap bootstrap) {
@@ -178,8 +183,10 @@ public final class MqttServer implements AutoCloseable {
             ListenerPipeline.addMqtt(stream, Objects.requireNonNull(loops.get(stream.eventLoop())), connectMeters);
         });
         try {
-            Arrival.prepare();
-            fronts = new Fronts(new LinkAcceptor(security, streams, started.workers.group(), ports.meters()), streams);
+            Arrival.prepare(host);
+            fronts = new Fronts(
+                    new LinkAcceptor(host, network, security, streams, started.workers.group(), ports.meters()),
+                    streams);
             return fronts.links.bind(address, started.acceptor);
         } catch (GatewayException e) {
             close();
@@ -194,7 +201,8 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
-        return ServerSockets.bootstrap(acceptor, workers)
+        return listening
+                .bootstrap(acceptor, workers)
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(settings.writeBufferLow(), settings.writeBufferHigh()));
@@ -279,7 +287,7 @@ public final class MqttServer implements AutoCloseable {
         if (current == null || current.acceptor.isShuttingDown()) {
             return;
         }
-        long deadline = System.nanoTime() + settings.closeTimeout().toNanos();
+        long deadline = host.nanos() + settings.closeTimeout().toNanos();
         listening.close();
         if (fronts != null) {
             fronts.links.stopListening();
@@ -289,22 +297,22 @@ public final class MqttServer implements AutoCloseable {
         CompletionStage<Void> forwarded = forwards == null ? CompletableFuture.completedStage(null) : forwards.close();
         current.transports.close();
         drain();
-        if (!connections.newCloseFuture().awaitUninterruptibly(remaining(deadline), TimeUnit.NANOSECONDS)) {
+        if (!Blocking.await(host, connections.closed(), Duration.ofNanos(remaining(deadline)))) {
             closeUnanswered();
         }
         if (fronts != null) {
-            LastStreams.finish(connections, fronts.streams::hurry, node::isParking);
+            LastStreams.finish(host, connections, fronts.streams::hurry, node::isParking);
             fronts.links.close(Duration.ofNanos(Math.max(remaining(deadline), MIN_WAIT_FOR_FRONTS_NANOS)));
         }
-        node.groups().close().toCompletableFuture().join();
+        host.join(node.groups().close());
         await(forwarded, deadline, "the receiver of a forward has not answered");
         // after the last session has ended
-        loops.forEach((executor, loop) -> executor.submit(loop::close).awaitUninterruptibly());
+        loops.forEach((executor, loop) -> host.join(Blocking.endOf(executor.submit(loop::close))));
         await(
                 node.pendingWrites().finished(),
-                Math.max(deadline, System.nanoTime() + MIN_WAIT_FOR_WRITES_NANOS),
+                Math.max(deadline, host.nanos() + MIN_WAIT_FOR_WRITES_NANOS),
                 "some sessions or wills were not stored");
-        current.acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        Blocking.shutDown(host, current.acceptor);
         if (sharedLoops == null) {
             current.workers.close();
         }
@@ -314,7 +322,7 @@ public final class MqttServer implements AutoCloseable {
         long count = directConnections().count();
         if (count > 0) {
             LOG.warn("{} connections closed with requests unanswered", count);
-            connections.close(channel -> !(channel instanceof FrontConnection)).awaitUninterruptibly();
+            host.join(connections.close(channel -> !(channel instanceof FrontConnection)));
         }
     }
 
@@ -325,9 +333,10 @@ public final class MqttServer implements AutoCloseable {
         if (!all.isEmpty()) {
             LOG.info("gateway stops, closing {} connections in batches of {}", all.size(), batch);
         }
+        CompletionStage<Void> closed = connections.closed();
         for (int from = 0; from < all.size(); from += batch) {
             if (from > 0) { // ends early if all connections are closed
-                connections.newCloseFuture().awaitUninterruptibly(DrainPace.PAUSE_MILLIS);
+                Blocking.await(host, closed, Duration.ofMillis(DrainPace.PAUSE_MILLIS));
             }
             all.subList(from, Math.min(from + batch, all.size())).forEach(MqttServer::sendStop);
         }
@@ -335,16 +344,16 @@ public final class MqttServer implements AutoCloseable {
     }
 
     private Stream<Channel> directConnections() {
-        return connections.stream().filter(channel -> !(channel instanceof FrontConnection));
+        return connections.all().stream().filter(channel -> !(channel instanceof FrontConnection));
     }
 
     private static void sendStop(Channel channel) {
         channel.pipeline().fireUserEventTriggered(EndRequest.STOP);
     }
 
-    private static void await(CompletionStage<Void> work, long deadline, String otherwise) {
+    private void await(CompletionStage<Void> work, long deadline, String otherwise) {
         try {
-            work.toCompletableFuture().get(remaining(deadline), TimeUnit.NANOSECONDS);
+            host.await(work, Duration.ofNanos(remaining(deadline)));
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn("gateway stops, but {} in time", otherwise, e);
         } catch (InterruptedException e) {
@@ -352,8 +361,8 @@ public final class MqttServer implements AutoCloseable {
         }
     }
 
-    private static long remaining(long deadline) {
-        return Math.max(0, deadline - System.nanoTime());
+    private long remaining(long deadline) {
+        return Math.max(0, deadline - host.nanos());
     }
 
     /** @deprecated use {@link #close}; this method only changes the result of {@link #isDraining} */

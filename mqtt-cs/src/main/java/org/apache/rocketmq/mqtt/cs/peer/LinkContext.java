@@ -7,10 +7,10 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import java.security.SecureRandom;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ record LinkContext(
         PeerSettings settings,
         PeerMeters meters,
         Map<Integer, Handler> handlers,
-        SecureRandom random,
+        RandomGenerator random,
         EventLoop loop,
         Executor resolver,
         @Nullable PeerTls tls) {

@@ -7,14 +7,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.DefaultEventExecutor;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.EventExecutorGroup;
-import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +16,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
@@ -31,8 +28,9 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.Blocking;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.PortCall;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,8 +47,9 @@ public final class PeerConnections implements Peers, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
     private static final int ACCEPT_BACKLOG = 128;
-    private static final long MAX_CLOSE_MILLIS = 5_000;
 
+    private final Host host;
+    private final Network network;
     private final PeerSettings settings;
     private final PeerMeters meters;
     private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
@@ -58,7 +57,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
     /** By name of the gateway. Changed by the event loop only. */
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
-    private final EventExecutor resolver = new DefaultEventExecutor(new DefaultThreadFactory("mqtt-peer-names", true));
+    private final ScheduledExecutorService resolver;
     private final @Nullable PeerTls tls;
     private @Nullable Bound bound;
 
@@ -66,9 +65,12 @@ public final class PeerConnections implements Peers, AutoCloseable {
     private record Bound(Channel listener, LinkContext context, PendingPeers incoming) {}
 
     /** @throws GatewayException FATAL if a certificate is not valid */
-    public PeerConnections(PeerSettings settings, Meters meters) {
+    public PeerConnections(Host host, Network network, PeerSettings settings, Meters meters) {
+        this.host = host;
+        this.network = network;
         this.settings = settings;
-        this.meters = new PeerMeters(meters);
+        this.resolver = host.newThread("mqtt-peer-names");
+        this.meters = new PeerMeters(host, meters);
         this.tls = settings.tls() == null ? null : new PeerTls(settings.tls());
     }
 
@@ -83,22 +85,21 @@ public final class PeerConnections implements Peers, AutoCloseable {
             throw new GatewayException(
                     Category.FATAL, "node name: " + self + " (expected: 1.." + PeerFrame.MAX_NAME_BYTES + " bytes)");
         }
-        EventLoop loop = SocketIo.newGroup(1, "mqtt-peer").next();
-        LinkContext context =
-                new LinkContext(self, settings, meters, handlers, new SecureRandom(), loop, resolver, tls);
+        EventLoop loop = network.newLoops(1, "mqtt-peer").next();
+        LinkContext context = new LinkContext(self, settings, meters, handlers, host.secrets(), loop, resolver, tls);
         PendingPeers incoming = new PendingPeers(address -> meters.rejected(PeerMeters.Rejection.CROWDED, address, ""));
         ChannelFuture binding = new ServerBootstrap()
                 .group(loop)
-                .channel(SocketIo.SERVER_CHANNEL)
+                .channelFactory(network::newServerSocket)
                 .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(context.pipeline(
                         false, (channel, decoder) -> new PeerServerHandler(context, incoming, channel, decoder)))
-                .bind(settings.host(), settings.port())
-                .awaitUninterruptibly();
+                .bind(settings.host(), settings.port());
+        host.join(Blocking.endOf(binding));
         if (!binding.isSuccess()) {
-            shutDown(loop.parent());
+            Blocking.shutDown(host, loop.parent());
             throw new GatewayException(
                     Category.FATAL,
                     "cannot listen on " + settings.host() + ":" + settings.port() + ": " + binding.cause(),
@@ -114,10 +115,6 @@ public final class PeerConnections implements Peers, AutoCloseable {
                     resolver.scheduleWithFixedDelay(tls.identity::refresh, every, every, TimeUnit.MILLISECONDS);
         }
         return advertised.toString();
-    }
-
-    private static void shutDown(EventExecutorGroup threads) {
-        threads.shutdownGracefully(0, MAX_CLOSE_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 
     /** Keeps a connection to each living gateway from now on. Called once, after {@link #bind}. */
@@ -154,7 +151,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
     private PeerLink open(Bound current, String name, PeerAddress address) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(current.context.loop())
-                .channel(SocketIo.CHANNEL)
+                .channelFactory(network::newSocket)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         settings.handshakeTimeout().toMillis());
@@ -207,16 +204,13 @@ public final class PeerConnections implements Peers, AutoCloseable {
         if (current == null || current.context.loop().isShuttingDown()) {
             return;
         }
-        current.listener.close().awaitUninterruptibly();
-        current.context
-                .loop()
-                .submit(() -> {
-                    links.values().forEach(PeerLink::close);
-                    links.clear();
-                    current.incoming.closeAll();
-                })
-                .awaitUninterruptibly();
-        shutDown(current.context.loop().parent());
-        shutDown(resolver);
+        host.join(Blocking.endOf(current.listener.close()));
+        host.join(Blocking.endOf(current.context.loop().submit(() -> {
+            links.values().forEach(PeerLink::close);
+            links.clear();
+            current.incoming.closeAll();
+        })));
+        Blocking.shutDown(host, current.context.loop().parent());
+        resolver.shutdownNow();
     }
 }

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.peer;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.Hmac;
 
@@ -33,7 +33,7 @@ public record PeerHandshake(
         this("rocketmq-mqtt peer", caller, called, callerNonce, calledNonce, binding);
     }
 
-    public static Payload nonce(SecureRandom random) {
+    public static Payload nonce(RandomGenerator random) {
         byte[] bytes = new byte[PeerFrame.NONCE_BYTES];
         random.nextBytes(bytes);
         return Payload.of(bytes);

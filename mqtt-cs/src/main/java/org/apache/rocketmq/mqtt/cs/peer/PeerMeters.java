@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.peer;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.cs.EventLog;
@@ -53,13 +54,13 @@ final class PeerMeters {
     final Counter bytesIn;
     private final EventLog events;
 
-    PeerMeters(Meters meters) {
+    PeerMeters(Host host, Meters meters) {
         links = new Gauge(meters, "mqtt_peer_links");
         requests = meters.counter("mqtt_peer_requests");
         served = meters.counter("mqtt_peer_served");
         bytesOut = meters.counter("mqtt_peer_bytes_out");
         bytesIn = meters.counter("mqtt_peer_bytes_in");
-        events = new EventLog(LoggerFactory.getLogger(PeerMeters.class), Level.WARN, System::nanoTime)
+        events = new EventLog(LoggerFactory.getLogger(PeerMeters.class), Level.WARN, host::nanos)
                 .with(Failure.class, tag -> meters.counter("mqtt_peer_failed", "reason", tag))
                 .with(Rejection.class, tag -> meters.counter("mqtt_peer_rejected", "reason", tag));
     }

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.common.internal.BanRules;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -71,8 +72,8 @@ public final class Arrival extends ChannelInboundHandlerAdapter {
     }
 
     /** Builds the codecs of tickets, which would otherwise hold up the event loops during the first moves. */
-    public static void prepare() {
-        Payload unused = Ticket.sealOf(Ticket.newNonce());
+    public static void prepare(Host host) {
+        Payload unused = Ticket.sealOf(Ticket.newNonce(host));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Successor;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionRegistry {
 
+    private final Host host;
     private final ConcurrentHashMap<ClientId, ConnectionSlot> slots = new ConcurrentHashMap<>();
 
     /** Ended permits of closed connections, until their last message is stored. */
@@ -35,13 +37,17 @@ public final class ConnectionRegistry {
      */
     private record PendingClaims(int count, long highestEpoch) {}
 
+    ConnectionRegistry(Host host) {
+        this.host = host;
+    }
+
     /** The registration of one connection. */
     static final class ConnectionSlot {
         private final Claim claim;
         private final SessionOwner owner;
 
         // Of the CONNECT, which another gateway may have read.
-        volatile long connectedAtMillis = System.currentTimeMillis();
+        volatile long connectedAtMillis;
         volatile long firstEpoch;
 
         final PublishPermit permit = new PublishPermit();
@@ -136,6 +142,7 @@ public final class ConnectionRegistry {
                 return null;
             }
             slot = new ConnectionSlot(claim, owner, previous, closedElsewhere);
+            slot.connectedAtMillis = host.millis();
         } while (previous == null ? slots.putIfAbsent(client, slot) != null : !slots.replace(client, previous, slot));
         if (previous != null) {
             previous.takenOver(new Successor("", slot.address()));

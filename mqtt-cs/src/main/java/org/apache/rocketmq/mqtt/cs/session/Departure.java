@@ -264,7 +264,7 @@ final class Departure extends ChannelInboundHandlerAdapter {
 
     private Ticket ticket(List<SubscriptionState> unstored) {
         return new Ticket(
-                Ticket.newNonce(),
+                Ticket.newNonce(node.host()),
                 ownership.slot().claim(),
                 handler.login(),
                 ownership.terms(),

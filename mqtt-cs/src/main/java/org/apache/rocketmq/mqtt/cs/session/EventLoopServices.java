@@ -27,6 +27,7 @@ public record EventLoopServices(
                 node,
                 executor,
                 new EventLoopDelivery(
+                        node.host(),
                         node.settings(),
                         new EventLoopDelivery.Stores(
                                 node.ports().queues(),

@@ -51,12 +51,13 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
 
     @Override
     public CompletionStage<List<Connection>> find(Collection<ClientId> clients) {
-        return SessionSurvey.read(
-                clients.stream()
-                        .map(client -> SessionSurvey.of(node.registry().find(client)))
-                        .filter(Objects::nonNull)
-                        .toList(),
-                Surveyed::connection);
+        return node.survey()
+                .read(
+                        clients.stream()
+                                .map(client -> SessionSurvey.of(node.registry().find(client)))
+                                .filter(Objects::nonNull)
+                                .toList(),
+                        Surveyed::connection);
     }
 
     @Override
@@ -72,7 +73,8 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
                 .sorted(Comparator.comparing(each -> each.view().person().client()))
                 .limit(most)
                 .toList();
-        return SessionSurvey.read(found, Surveyed::connection)
+        return node.survey()
+                .read(found, Surveyed::connection)
                 .thenApply(connections -> connections.stream()
                         .sorted(Comparator.comparing(Connection::client))
                         .toList());
@@ -98,7 +100,8 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
     @Override
     public CompletionStage<Optional<Details>> describe(ClientId client) {
         Surveyed found = SessionSurvey.of(node.registry().find(client));
-        return SessionSurvey.read(
+        return node.survey()
+                .read(
                         found == null ? List.of() : List.of(found),
                         each -> each.view().details())
                 .thenApply(details -> details.stream().findFirst());
@@ -106,7 +109,8 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
 
     @Override
     public CompletionStage<List<Connection>> behind(int most) {
-        return SessionSurvey.read(all(each -> true), each -> each.view().backlog() > 0 ? each.connection() : null)
+        return node.survey()
+                .read(all(each -> true), each -> each.view().backlog() > 0 ? each.connection() : null)
                 .thenApply(connections -> connections.stream()
                         .sorted(Comparator.comparingLong(Connection::behind).reversed())
                         .limit(most)
@@ -115,7 +119,7 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
 
     @Override
     public CompletionStage<List<Publisher>> publishers() {
-        return SessionSurvey.read(all(each -> true), LocalClients::publisher);
+        return node.survey().read(all(each -> true), LocalClients::publisher);
     }
 
     private static @Nullable Publisher publisher(Surveyed each) {
@@ -130,7 +134,8 @@ public final class LocalClients implements ConnectedClients, RulesOfClients {
     public CompletionStage<List<Subscriber>> subscribers(TopicName topic, int most) {
         List<TopicFilter> filters = new ArrayList<>();
         node.ports().routes().match(topic, filters::add);
-        return SessionSurvey.read(all(each -> !filters.isEmpty()), each -> subscribersIn(each.view(), filters))
+        return node.survey()
+                .read(all(each -> !filters.isEmpty()), each -> subscribersIn(each.view(), filters))
                 .thenApply(found ->
                         found.stream().flatMap(List::stream).limit(most).toList());
     }

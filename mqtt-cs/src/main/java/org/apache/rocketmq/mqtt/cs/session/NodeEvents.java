@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Change;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Disconnected;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
 /** Numbers the events of the clients of this node, and finds the address of a client's next connection. Thread-safe. */
 final class NodeEvents {
 
+    private final Host host;
     /** Connections with a stored session. */
     final Gauge stored;
 
@@ -27,7 +29,8 @@ final class NodeEvents {
     private final ClientAddresses addresses;
     private final AtomicLong sequence = new AtomicLong();
 
-    NodeEvents(Ports ports, ConnectionRegistry registry) {
+    NodeEvents(Host host, Ports ports, ConnectionRegistry registry) {
+        this.host = host;
         this.stored = new Gauge(ports.meters(), "mqtt_connections_stored");
         this.events = ports.events();
         this.registry = registry;
@@ -42,7 +45,7 @@ final class NodeEvents {
     /** Creates the next event. */
     ClientEvent event(ConnectionSlot slot, Change change) {
         return new ClientEvent(
-                slot.claim().client(), slot.firstEpoch, sequence.incrementAndGet(), System.currentTimeMillis(), change);
+                slot.claim().client(), slot.firstEpoch, sequence.incrementAndGet(), host.millis(), change);
     }
 
     Ticket.Events soFar(ConnectionSlot slot) {

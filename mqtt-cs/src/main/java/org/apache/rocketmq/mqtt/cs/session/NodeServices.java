@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
@@ -19,6 +20,7 @@ import org.apache.rocketmq.mqtt.cs.memory.MessageCache;
 
 /** What the sessions of a node share. Safe for any thread. */
 public record NodeServices(
+        Host host,
         ConnectSettings settings,
         Ports ports,
         DevicePorts devices,
@@ -37,36 +39,43 @@ public record NodeServices(
         OverloadMonitor overload,
         SubscribeChecks subscribeChecks,
         Succession succession,
+        SessionSurvey survey,
         Rechecks rechecks,
         NodeEvents events,
         Observation observer) {
 
     /** With only what MQTT itself offers. */
-    public static NodeServices of(ConnectSettings settings, Ports ports) {
-        return of(settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
+    public static NodeServices of(Host host, ConnectSettings settings, Ports ports) {
+        return of(host, settings, ports, DevicePorts.NONE, AutoSubscriptions.NONE);
     }
 
     public static NodeServices of(
-            ConnectSettings settings, Ports ports, DevicePorts devices, AutoSubscriptions autoSubscriptions) {
-        SessionMeters meters = new SessionMeters(ports.meters());
+            Host host,
+            ConnectSettings settings,
+            Ports ports,
+            DevicePorts devices,
+            AutoSubscriptions autoSubscriptions) {
+        SessionMeters meters = new SessionMeters(host, ports.meters());
         PendingWrites pendingWrites = new PendingWrites(meters.writeFailed);
-        OverloadMonitor overload = new OverloadMonitor(settings.overload(), ports.meters());
+        OverloadMonitor overload = new OverloadMonitor(host, settings.overload(), ports.meters());
+        SessionSurvey survey = new SessionSurvey(host);
         Observation observer = new Observation();
         ConnectionLimiter connectionLimiter =
-                new ConnectionLimiter(settings, ports.meters(), overload::rejectsClients, observer);
+                new ConnectionLimiter(host, settings, ports.meters(), overload::rejectsClients, observer);
         PublishStore store = new PublishStore(
                 overload.measure(ports.store()),
                 ports.retained(),
                 devices,
                 ports.pauses(),
                 ports.meters(),
-                settings.hasStatistics());
-        ConnectionRegistry registry = new ConnectionRegistry();
+                settings.hasStatistics(),
+                host);
+        ConnectionRegistry registry = new ConnectionRegistry(host);
         ports.sessions().onLoss(registry::disconnectAll);
         Permissions permissions = new Permissions(
-                settings.clientLimits(), ports.authorizer(), devices.replies(), ports.events(), ports.meters());
+                host, settings.clientLimits(), ports.authorizer(), devices.replies(), ports.events(), ports.meters());
         LateChecks lateChecks = new LateChecks(permissions, ports.authenticator(), ports.meters());
-        WillPublisher wills = new WillPublisher(store, lateChecks, ports, pendingWrites, meters.willFailed);
+        WillPublisher wills = new WillPublisher(host, store, lateChecks, ports, pendingWrites, meters.willFailed);
         Takeovers takeovers = new Takeovers(ports, registry, wills, settings);
         ports.routes().listen(takeovers);
         SubscribeChecks subscribeChecks = new SubscribeChecks(
@@ -75,6 +84,7 @@ public record NodeServices(
                 ports.sessions(),
                 new SubscriptionMemory(Runtime.getRuntime().maxMemory() / 2));
         return new NodeServices(
+                host,
                 settings,
                 ports,
                 devices,
@@ -82,7 +92,7 @@ public record NodeServices(
                 store,
                 permissions,
                 meters,
-                new DeliveryMeters(ports.meters()),
+                new DeliveryMeters(host, ports.meters()),
                 new MessageCache(
                         ports.queues(),
                         devices.replays(),
@@ -98,8 +108,9 @@ public record NodeServices(
                 overload,
                 subscribeChecks,
                 new Succession(ports, registry, permissions, subscribeChecks, lateChecks),
-                new Rechecks(registry, lateChecks),
-                new NodeEvents(ports, registry),
+                survey,
+                new Rechecks(registry, lateChecks, survey),
+                new NodeEvents(host, ports, registry),
                 observer);
     }
 

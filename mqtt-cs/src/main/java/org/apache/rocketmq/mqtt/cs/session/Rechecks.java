@@ -35,13 +35,15 @@ public final class Rechecks implements AccessChanges {
 
     private final ConnectionRegistry registry;
     private final LateChecks checks;
+    private final SessionSurvey survey;
     private final AtomicInteger userChanges = new AtomicInteger();
 
     // Separate, because only users must wait for the metadata.
-    private final Sweep rules = new Sweep(Rechecks::checkRules);
+    private final Sweep rules = new Sweep(this::checkRules);
     private final Sweep users = new Sweep(this::checkLogins);
 
-    Rechecks(ConnectionRegistry registry, LateChecks checks) {
+    Rechecks(ConnectionRegistry registry, LateChecks checks, SessionSurvey survey) {
+        this.survey = survey;
         this.registry = registry;
         this.checks = checks;
     }
@@ -87,12 +89,12 @@ public final class Rechecks implements AccessChanges {
                 });
     }
 
-    private static CompletionStage<?> checkRules(Stream<Surveyed> sessions) {
+    private CompletionStage<?> checkRules(Stream<Surveyed> sessions) {
         return tell(sessions.toList(), RulesChanged.EVENT);
     }
 
-    private static CompletionStage<?> tell(List<Surveyed> sessions, Object event) {
-        return SessionSurvey.read(sessions, each -> {
+    private CompletionStage<?> tell(List<Surveyed> sessions, Object event) {
+        return survey.read(sessions, each -> {
             each.channel().pipeline().fireUserEventTriggered(event);
             return null;
         });
@@ -117,7 +119,7 @@ public final class Rechecks implements AccessChanges {
         }
         return lookups.isEmpty()
                 ? CompletableFuture.completedStage(null)
-                : Stages.all(lookups).thenComposeAsync(done -> checkNext(byLogin));
+                : Stages.all(lookups).thenComposeAsync(done -> checkNext(byLogin), survey.threads);
     }
 
     /** Visits the sessions of some users. Requests that arrive during a visit share the next one. */
@@ -153,7 +155,7 @@ public final class Rechecks implements AccessChanges {
             Predicate<String> names = waiting.stream().reduce(Predicate::or).orElseThrow();
             waiting.clear();
             CompletionStage<?> unused = CompletableFuture.completedStage(names)
-                    .thenComposeAsync(wanted -> visit.apply(sessionsOf(wanted)))
+                    .thenComposeAsync(wanted -> visit.apply(sessionsOf(wanted)), survey.threads)
                     .whenComplete((done, fault) -> {
                         if (fault != null) {
                             LOG.warn("a change of users or rules has not reached all connections", fault);

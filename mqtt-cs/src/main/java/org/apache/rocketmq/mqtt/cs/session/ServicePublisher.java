@@ -5,7 +5,6 @@ import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
@@ -73,7 +72,7 @@ final class ServicePublisher {
         PublishStore.Attempt attempt = publication.isConfirmed && message.qos() == Qos.AT_MOST_ONCE
                 ? new PublishPermit()
                         .attempt(
-                                UUID.randomUUID().toString(),
+                                node.host().newUuid().toString(),
                                 false,
                                 node.ports().pauses().now())
                 : null;

@@ -151,7 +151,7 @@ final class Session {
                 QueueName mark = ServerSubscriptions.NEVER_CONNECTED;
                 writer.add(new SessionChange.Unsubscribed(new TopicFilter(mark.value()), mark));
             }
-            Absence absence = new Absence(queues, ownership.owner());
+            Absence absence = new Absence(node.host(), queues, ownership.owner());
             absence.end(
                     () -> writer.flush(() -> prepareResume(state, now, absence, () -> {
                         events.connected();
@@ -267,7 +267,11 @@ final class Session {
         resume(
                 state,
                 queues.recentPoint(),
-                new Absence(queues, ownership.owner(), ticket.delivery().absence()),
+                new Absence(
+                        node.host(),
+                        queues,
+                        ownership.owner(),
+                        ticket.delivery().absence()),
                 routed);
         publishes.arrive(ticket.input().unreleased());
         new DeliveryMove(delivery).arrive(state.inflight(), ticket.delivery(), subscribes.retainedOfClient());

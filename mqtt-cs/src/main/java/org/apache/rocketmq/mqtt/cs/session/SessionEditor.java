@@ -146,8 +146,8 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
     private CompletionStage<Claimed> claim(ClaimRequest request) {
         ConnectionSlot slot = node.registry().find(request.client());
         if (slot != null) {
-            slot.sessionChangeUntilMillis = System.currentTimeMillis()
-                    + node.settings().metadataTimeout().toMillis();
+            slot.sessionChangeUntilMillis =
+                    node.host().millis() + node.settings().metadataTimeout().toMillis();
         }
         CompletableFuture<Void> answered = unwritten().claimRequested(request.client(), request.cleanStart());
         return PortCall.invoke(() -> sessions() instanceof OperatorClaims store

@@ -146,7 +146,8 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
         this.ownership = ownership;
         this.maxPacketSize = client.requested().maxPacketSize();
         this.encoder = client.dialect().isMqtt5()
-                ? new PublishEncoder(maxPacketSize, (int) client.requested().number(Property.TOPIC_ALIAS_MAXIMUM, 0))
+                ? new PublishEncoder(
+                        node.host(), maxPacketSize, (int) client.requested().number(Property.TOPIC_ALIAS_MAXIMUM, 0))
                 : null;
         this.requests = new PendingRequests(
                 inbound,
@@ -258,7 +259,7 @@ public final class SessionHandler extends ChannelInboundHandlerAdapter
 
         cancelCredentialsTimer();
         if (until != null && !ended) {
-            Instant now = Instant.now();
+            Instant now = node.host().instant();
             Duration left = until.isBefore(now) ? Duration.ZERO : Duration.between(now, until);
             credentialsTimer = schedule(
                     () -> closeAfterAcks(DisconnectReason.EXPIRED, "credentials were valid until " + until),

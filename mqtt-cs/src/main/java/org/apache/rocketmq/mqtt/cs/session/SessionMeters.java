@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -45,16 +46,21 @@ public final class SessionMeters {
     final Counter arrived;
     final Counter stayed;
     private final Counter notMoved;
-    private final LogThrottle tooLarge = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle unstored = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle delayed = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle unsubscribed = LogThrottle.everyTenSeconds(System::nanoTime);
-    private final LogThrottle unmoved = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle tooLarge;
+    private final LogThrottle unstored;
+    private final LogThrottle delayed;
+    private final LogThrottle unsubscribed;
+    private final LogThrottle unmoved;
     private final List<Counter> publishes;
     private final Map<DisconnectReason, Counter> ends = new EnumMap<>(DisconnectReason.class);
     private final Map<Fault.Kind, Counter> faults = new EnumMap<>(Fault.Kind.class);
 
-    public SessionMeters(Meters meters) {
+    public SessionMeters(Host host, Meters meters) {
+        this.tooLarge = LogThrottle.everyTenSeconds(host::nanos);
+        this.unstored = LogThrottle.everyTenSeconds(host::nanos);
+        this.delayed = LogThrottle.everyTenSeconds(host::nanos);
+        this.unsubscribed = LogThrottle.everyTenSeconds(host::nanos);
+        this.unmoved = LogThrottle.everyTenSeconds(host::nanos);
         connections = new Gauge(meters, "mqtt_connections");
         subscriptions = new Gauge(meters, "mqtt_subscriptions");
         leaving = new Gauge(meters, "mqtt_connections_leaving");

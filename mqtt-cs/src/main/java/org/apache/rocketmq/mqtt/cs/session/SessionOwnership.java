@@ -403,7 +403,7 @@ public final class SessionOwnership {
 
     /** Why the connection ends after a later claim of the client. */
     DisconnectReason takeoverReason() {
-        return System.currentTimeMillis() < slot().sessionChangeUntilMillis
+        return node.host().millis() < slot().sessionChangeUntilMillis
                 ? DisconnectReason.SESSION_CHANGED
                 : DisconnectReason.TAKEN_OVER;
     }

@@ -5,14 +5,16 @@ import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.ConnectedClients;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -26,7 +28,12 @@ final class SessionSurvey {
 
     private static final int SESSIONS_PER_TASK = 100;
 
-    private SessionSurvey() {}
+    /** For work on all sessions, which would hold up an event loop. Its threads end when they are idle. */
+    final Executor threads;
+
+    SessionSurvey(Host host) {
+        this.threads = host.newPool("mqtt-survey", 2, Integer.MAX_VALUE);
+    }
 
     /** A session with its connection and its event loop. */
     record Surveyed(ClientView view, Channel channel, EventExecutor loop) {
@@ -49,8 +56,8 @@ final class SessionSurvey {
     }
 
     /** @param read returns null to leave a session out */
-    static <T> CompletionStage<List<T>> read(Collection<Surveyed> sessions, Function<Surveyed, @Nullable T> read) {
-        Map<EventExecutor, List<Surveyed>> byLoop = new HashMap<>();
+    <T> CompletionStage<List<T>> read(Collection<Surveyed> sessions, Function<Surveyed, @Nullable T> read) {
+        Map<EventExecutor, List<Surveyed>> byLoop = new LinkedHashMap<>();
         for (Surveyed each : sessions) {
             byLoop.computeIfAbsent(each.loop, loop -> new ArrayList<>()).add(each);
         }
@@ -62,7 +69,7 @@ final class SessionSurvey {
     }
 
     /** Reads the sessions of one event loop, a few in each of its iterations. */
-    private static final class LoopSurvey<T> {
+    private final class LoopSurvey<T> {
 
         private final EventExecutor loop;
         private final Iterator<Surveyed> sessions;
@@ -101,7 +108,7 @@ final class SessionSurvey {
             if (sessions.hasNext()) {
                 scheduleNext();
             } else {
-                done.completeAsync(() -> results); // callers sort them, which would hold up the event loop
+                done.completeAsync(() -> results, threads); // callers sort them, which would hold up the event loop
             }
         }
     }

@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.cs.session;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -231,7 +231,7 @@ final class SubscribeFlow {
             return;
         }
         RetainedSender.Prefetch prefetch = delivery.prefetchRetained(retainedOfClient());
-        Set<SubscriptionState> added = new HashSet<>(1); // the packet may repeat a filter
+        Set<SubscriptionState> added = new LinkedHashSet<>(1); // the packet may repeat a filter
         for (Request request : pending.requests) {
             SubscriptionState subscription = request.subscription;
             if (ReasonCode.isError(request.code) || subscription == null || subscription.delivery == null) {

@@ -105,7 +105,8 @@ public record SubscriptionEditor(NodeServices node, EventExecutor loop) implemen
             return CompletableFuture.failedStage(new GatewayException(
                     Category.REFUSED, client + " has queues, not subscriptions (expected: an MQTT client)"));
         }
-        return SessionSurvey.read(
+        return node.survey()
+                .read(
                         found == null ? List.of() : List.of(found),
                         each -> each.view() instanceof MqttClientView mqtt
                                         && mqtt.session().isAccepted()

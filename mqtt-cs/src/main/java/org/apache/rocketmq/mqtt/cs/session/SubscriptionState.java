@@ -125,9 +125,9 @@ final class SubscriptionState {
     }
 
     /** Where the subscription starts if the session ends before it is granted. */
-    StartPoint unfinishedStart(LightQueues queues) {
+    StartPoint unfinishedStart(LightQueues queues, long nowMillis) {
         if (replayFrom != null) {
-            return ReplayPosition.parse(replayFrom, System.currentTimeMillis()).stored();
+            return ReplayPosition.parse(replayFrom, nowMillis).stored();
         }
         return filter.isShared() ? StartPoint.EARLIEST : queues.recentPoint();
     }

@@ -71,7 +71,8 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
                 : node.groups()
                         .members(name)
                         .thenComposeAsync(
-                                members -> SessionSurvey.read(sessionsOf(members, most), Surveyed::connection));
+                                members -> node.survey().read(sessionsOf(members, most), Surveyed::connection),
+                                node.survey().threads);
     }
 
     private List<Surveyed> sessionsOf(List<GroupMember> members, int most) {
@@ -95,7 +96,7 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
     /** Reads all sessions, so with many of them an answer serves later questions too. */
     @Override
     public synchronized CompletionStage<TopicLevels> levels(String prefix, int most) {
-        long now = System.nanoTime();
+        long now = node.host().nanos();
         counts.values().removeIf(each -> now - each.until >= 0);
         Question question = new Question(prefix, most);
         Count known = counts.get(question);
@@ -131,7 +132,7 @@ public final class SubscriptionSurvey implements LocalSubscriptions {
     }
 
     private CompletionStage<?> visit(Consumer<ClientView> visitor) {
-        return SessionSurvey.read(all(), each -> {
+        return node.survey().read(all(), each -> {
             visitor.accept(each.view());
             return null;
         });

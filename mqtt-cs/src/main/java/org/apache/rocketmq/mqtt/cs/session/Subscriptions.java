@@ -685,7 +685,9 @@ final class Subscriptions {
                 continue; // a stored subscription is never refused
             }
             if (!subscription.isStored()) { // a position that was written before stays
-                writer.add(subscription.change(queues, subscription.unfinishedStart(queues)));
+                writer.add(subscription.change(
+                        queues,
+                        subscription.unfinishedStart(queues, loop.node().host().millis())));
             }
             if (subscription.lacksRetained()) {
                 writer.retainedProgressed(

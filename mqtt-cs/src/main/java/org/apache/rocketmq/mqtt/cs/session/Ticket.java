@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Codec;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PeerCodecs;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -44,7 +45,6 @@ record Ticket(
     static final int MAX_BYTES = 4 << 20;
 
     private static final int NONCE_BYTES = 16;
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     /** The numeric properties of a CONNECT that matter after the CONNACK. */
     private static final List<Property> NUMBERS = List.of(
@@ -114,7 +114,8 @@ record Ticket(
                     requested.text(Property.AUTHENTICATION_METHOD),
                     NUMBERS.stream()
                             .filter(requested::has)
-                            .collect(Collectors.toMap(each -> each, each -> requested.number(each, 0))),
+                            .collect(Collectors.toMap(
+                                    each -> each, each -> requested.number(each, 0), (a, b) -> a, TreeMap::new)),
                     client.person().rules(),
                     keepsStamp ? client.person().stamp() : 0);
         }
@@ -141,9 +142,9 @@ record Ticket(
      */
     record Input(Map<Integer, TopicName> aliases, List<Integer> unreleased, boolean hasPublished) {}
 
-    static Payload newNonce() {
+    static Payload newNonce(Host host) {
         byte[] bytes = new byte[NONCE_BYTES];
-        RANDOM.nextBytes(bytes);
+        host.secrets().nextBytes(bytes);
         return Payload.of(bytes);
     }
 

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
@@ -46,6 +47,7 @@ public final class WillPublisher {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
+    private final Host host;
     private final PublishStore store;
     private final LateChecks rights;
     private final WillStore due;
@@ -66,7 +68,14 @@ public final class WillPublisher {
     /** Other nodes get the wills that were due to this one when it loses its lease. */
     private final AtomicInteger leaseLosses = new AtomicInteger();
 
-    WillPublisher(PublishStore store, LateChecks rights, Ports ports, PendingWrites pendingWrites, Counter refused) {
+    WillPublisher(
+            Host host,
+            PublishStore store,
+            LateChecks rights,
+            Ports ports,
+            PendingWrites pendingWrites,
+            Counter refused) {
+        this.host = host;
         this.store = store;
         this.rights = rights;
         this.due = ports.wills();
@@ -195,7 +204,7 @@ public final class WillPublisher {
         if (discardedEpoch(will.claim().client()) == will.claim().epoch()) {
             return CompletableFuture.completedStage(null);
         }
-        Message message = will.will().message(will.claim().client());
+        Message message = will.will().message(will.claim().client(), host.millis());
         Origin origin = new Origin.OfWill(will.claim());
         return Retry.untilDone(
                         loop,

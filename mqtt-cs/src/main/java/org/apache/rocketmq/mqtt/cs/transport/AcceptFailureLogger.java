@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.cs.transport;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,9 +14,10 @@ final class AcceptFailureLogger extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptFailureLogger.class);
 
     private final String listener;
-    private final LogThrottle throttle = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle throttle;
 
-    AcceptFailureLogger(String listener) {
+    AcceptFailureLogger(Host host, String listener) {
+        this.throttle = LogThrottle.everyTenSeconds(host::nanos);
         this.listener = listener;
     }
 

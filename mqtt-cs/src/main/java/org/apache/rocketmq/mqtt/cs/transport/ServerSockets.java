@@ -10,10 +10,12 @@ import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.Blocking;
 import org.apache.rocketmq.mqtt.cs.Listener;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.Network;
 
 /** The listening sockets of a gateway or a front. One thread uses it. */
 public final class ServerSockets {
@@ -22,18 +24,25 @@ public final class ServerSockets {
     /** By default the kernel takes megabytes, and the {@link ActivityHandler} would not see a slow client read them. */
     private static final int MAX_UNSENT_BYTES = 16 << 10;
 
+    private final Host host;
+    private final Network network;
     private final Map<String, Channel> byName = new LinkedHashMap<>();
 
+    public ServerSockets(Host host, Network network) {
+        this.host = host;
+        this.network = network;
+    }
+
     /** For clients. */
-    public static ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
-        return SocketIo.limitUnsent(unlimitedBootstrap(acceptor, workers), MAX_UNSENT_BYTES);
+    public ServerBootstrap bootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
+        return network.limitUnsent(unlimitedBootstrap(acceptor, workers), MAX_UNSENT_BYTES);
     }
 
     /** Has the options that all listeners share. */
-    public static ServerBootstrap unlimitedBootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
+    public ServerBootstrap unlimitedBootstrap(EventLoopGroup acceptor, EventLoopGroup workers) {
         return new ServerBootstrap()
                 .group(acceptor, workers)
-                .channel(SocketIo.SERVER_CHANNEL)
+                .channelFactory(network::newServerSocket)
                 .option(ChannelOption.SO_BACKLOG, ACCEPT_BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
@@ -46,7 +55,7 @@ public final class ServerSockets {
 
     /** @throws GatewayException FATAL if the address cannot be bound */
     public InetSocketAddress bind(Listener listener, ServerBootstrap bootstrap) {
-        ChannelFuture bound = bootstrap.bind(listener.host(), listener.port()).awaitUninterruptibly();
+        ChannelFuture bound = Blocking.await(host, bootstrap.bind(listener.host(), listener.port()));
         if (!bound.isSuccess()) {
             throw new GatewayException(
                     Category.FATAL,
@@ -55,7 +64,7 @@ public final class ServerSockets {
                     bound.cause());
         }
         // after Netty's own handler, which pauses the socket after a failure
-        bound.channel().pipeline().addLast(new AcceptFailureLogger(listener.name()));
+        bound.channel().pipeline().addLast(new AcceptFailureLogger(host, listener.name()));
         byName.put(listener.name(), bound.channel());
         return (InetSocketAddress) bound.channel().localAddress();
     }
@@ -68,6 +77,6 @@ public final class ServerSockets {
     }
 
     public void close() {
-        byName.values().forEach(channel -> channel.close().awaitUninterruptibly());
+        byName.values().forEach(channel -> host.join(Blocking.endOf(channel.close())));
     }
 }

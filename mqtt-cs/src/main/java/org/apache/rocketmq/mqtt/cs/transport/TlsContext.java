@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.apache.rocketmq.mqtt.common.file.FileSnapshot;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -48,6 +49,7 @@ final class TlsContext {
 
     private static final int SESSION_SECONDS = 3_600;
 
+    private final Host host;
     private final TlsSettings settings;
     private final WatchedFiles<Loaded> files;
 
@@ -60,7 +62,8 @@ final class TlsContext {
             @Nullable TrustStore trust) {}
 
     /** @throws GatewayException FATAL if a file is invalid; the message names it */
-    TlsContext(TlsSettings settings, Meters meters) {
+    TlsContext(Host host, TlsSettings settings, Meters meters) {
+        this.host = host;
         this.settings = settings;
         this.files = new WatchedFiles<>(
                 paths(settings),
@@ -108,8 +111,8 @@ final class TlsContext {
         return until == null ? 0 : secondsTo(until);
     }
 
-    private static long secondsTo(Instant when) {
-        return Duration.between(Instant.now(), when).toSeconds();
+    private long secondsTo(Instant when) {
+        return Duration.between(host.instant(), when).toSeconds();
     }
 
     /** Loads the files if they have changed and are valid. Blocks. */
@@ -138,8 +141,8 @@ final class TlsContext {
         }
     }
 
-    private static boolean isValid(X509Certificate certificate) {
-        Instant now = Instant.now();
+    private boolean isValid(X509Certificate certificate) {
+        Instant now = host.instant();
         return !now.isBefore(certificate.getNotBefore().toInstant())
                 && !now.isAfter(certificate.getNotAfter().toInstant());
     }

@@ -32,7 +32,7 @@ public final class TlsHandshakeQueue {
     private boolean startedInThisIteration;
 
     public TlsHandshakeQueue(EventExecutor loop) {
-        this(loop, System::nanoTime);
+        this(loop, loop.ticker()::nanoTime);
     }
 
     TlsHandshakeQueue(EventExecutor loop, LongSupplier clock) {

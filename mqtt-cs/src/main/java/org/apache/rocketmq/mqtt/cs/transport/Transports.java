@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -20,12 +21,15 @@ import org.apache.rocketmq.mqtt.cs.TlsSettings;
  */
 public final class Transports implements AutoCloseable {
 
+    private final Host host;
     private final Map<String, Transport> byListener = new LinkedHashMap<>();
     private final Map<TlsSettings, TlsContext> contexts = new LinkedHashMap<>();
-    private final ThreadScheduler thread = new ThreadScheduler("mqtt-tls-files");
+    private final ThreadScheduler thread;
 
     /** @throws GatewayException FATAL if a certificate or key is invalid; the message names the file */
-    public Transports(Collection<Listener> listeners, int maxPacketSize, Meters meters) {
+    public Transports(Host host, Collection<Listener> listeners, int maxPacketSize, Meters meters) {
+        this.host = host;
+        this.thread = host.newScheduler("mqtt-tls-files");
         for (Listener each : listeners) {
             TlsSettings settings = each.tls();
             TlsContext context = settings == null ? null : context(settings, each.name(), meters);
@@ -39,12 +43,12 @@ public final class Transports implements AutoCloseable {
     }
 
     /** @throws GatewayException as the constructor does */
-    public static void checkFiles(TlsSettings settings, Meters meters) {
-        TlsContext unused = new TlsContext(settings, meters);
+    public static void checkFiles(Host host, TlsSettings settings, Meters meters) {
+        TlsContext unused = new TlsContext(host, settings, meters);
     }
 
     private TlsContext context(TlsSettings settings, String listener, Meters meters) {
-        TlsContext context = contexts.computeIfAbsent(settings, absent -> new TlsContext(absent, meters));
+        TlsContext context = contexts.computeIfAbsent(settings, absent -> new TlsContext(host, absent, meters));
         meters.gauge("mqtt_tls_certificate_seconds_left", context::secondsLeft, "listener", listener);
         if (settings.revoked() != null) {
             meters.gauge("mqtt_tls_crl_seconds_left", context::secondsOfListsLeft, "listener", listener);

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /**
  * A blocking MQTT client that subscribes to one topic. It knows only the packets that it needs, all shorter than 16 KB.
@@ -83,8 +84,9 @@ public final class WarmUpClient implements AutoCloseable {
      *
      * @param end ends the exchange early when it completes
      */
-    public static void exchange(InetSocketAddress server, int rounds, CompletableFuture<Void> end) throws IOException {
-        String prefix = "warm-up/" + Long.toHexString(System.nanoTime()) + "/";
+    public static void exchange(Host host, InetSocketAddress server, int rounds, CompletableFuture<Void> end)
+            throws IOException {
+        String prefix = "warm-up/" + Long.toHexString(host.nanos()) + "/";
         try (WarmUpClient first = new WarmUpClient(server, MQTT_3_1_1, prefix + 0);
                 WarmUpClient second = new WarmUpClient(server, MQTT_3_1_1, prefix + 1);
                 WarmUpClient third = new WarmUpClient(server, MQTT_5, prefix + 2);

@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplyProofs;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -38,7 +39,13 @@ final class PermissionsTest {
     private final DenyingAuthorizer denials = new DenyingAuthorizer();
     private final AtomicLong clock = new AtomicLong();
     private final Permissions permissions = new Permissions(
-            ClientLimits.DEFAULTS, denials, ReplyProofs.local(), ClientEvents.UNUSED, meters, clock::get);
+            Host.system(),
+            ClientLimits.DEFAULTS,
+            denials,
+            ReplyProofs.local(),
+            ClientEvents.UNUSED,
+            meters,
+            clock::get);
     private final Logger log = (Logger) LoggerFactory.getLogger(Permissions.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
 
@@ -139,7 +146,13 @@ final class PermissionsTest {
     @Test
     void closesEventsOfClientsWithoutRules() {
         Permissions open = new Permissions(
-                ClientLimits.DEFAULTS, Authorizer.OPEN, ReplyProofs.local(), ClientEvents.UNUSED, meters, clock::get);
+                Host.system(),
+                ClientLimits.DEFAULTS,
+                Authorizer.OPEN,
+                ReplyProofs.local(),
+                ClientEvents.UNUSED,
+                meters,
+                clock::get);
         assertThat(open.subscribe(WHO, new TopicFilter("$SYS/brokers/#"), Qos.AT_MOST_ONCE))
                 .isNotNull();
         assertThat(open.publish(WHO, new TopicName("$SYS/brokers/x/clients/y/connected"), Qos.AT_MOST_ONCE, false))

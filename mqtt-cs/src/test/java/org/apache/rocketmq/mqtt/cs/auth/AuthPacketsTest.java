@@ -18,6 +18,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
@@ -52,8 +53,8 @@ final class AuthPacketsTest {
         Files.write(
                 users,
                 List.of(
-                        "alice:" + PasswordHash.ofScram(secret).text(),
-                        "bob:" + PasswordHash.ofScram(secret).text()));
+                        "alice:" + PasswordHash.ofScram(Host.system(), secret).text(),
+                        "bob:" + PasswordHash.ofScram(Host.system(), secret).text()));
         JwtSettings tokens = new JwtSettings(
                 JwtSettings.From.PASSWORD,
                 Set.of("HS256"),
@@ -67,10 +68,15 @@ final class AuthPacketsTest {
                 "",
                 true,
                 1);
-        chain.then("jwt", new JwtAuthenticator(tokens, rounds, fakes.meters), true)
+        chain.then("jwt", new JwtAuthenticator(Host.system(), tokens, rounds, fakes.meters), true)
                 .then(
                         "file",
-                        new FileAuthenticator(new FileAuthenticator.Settings(users, 1, ""), true, rounds, fakes.meters),
+                        new FileAuthenticator(
+                                Host.system(),
+                                new FileAuthenticator.Settings(users, 1, ""),
+                                true,
+                                rounds,
+                                fakes.meters),
                         true);
         fakes.authenticator = chain;
     }

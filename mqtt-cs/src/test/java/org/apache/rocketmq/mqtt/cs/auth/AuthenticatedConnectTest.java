@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -43,7 +44,7 @@ final class AuthenticatedConnectTest {
         Files.writeString(
                 users,
                 "alice:"
-                        + PasswordHash.of("secret".getBytes(StandardCharsets.UTF_8))
+                        + PasswordHash.of(Host.system(), "secret".getBytes(StandardCharsets.UTF_8))
                                 .text() + "\n");
         JwtSettings tokens = new JwtSettings(
                 JwtSettings.From.PASSWORD,
@@ -58,11 +59,15 @@ final class AuthenticatedConnectTest {
                 "cid",
                 true,
                 1);
-        chain.then("jwt", new JwtAuthenticator(tokens, rounds, fakes.meters), true)
+        chain.then("jwt", new JwtAuthenticator(Host.system(), tokens, rounds, fakes.meters), true)
                 .then(
                         "file",
                         new FileAuthenticator(
-                                new FileAuthenticator.Settings(users, 1, ""), false, rounds, fakes.meters),
+                                Host.system(),
+                                new FileAuthenticator.Settings(users, 1, ""),
+                                false,
+                                rounds,
+                                fakes.meters),
                         true)
                 .then("hmac", new HmacAuthenticator("devices", "key"), true);
         fakes.authenticator = chain;

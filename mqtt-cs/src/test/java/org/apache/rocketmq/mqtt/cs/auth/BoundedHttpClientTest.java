@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,11 @@ final class BoundedHttpClientTest {
 
     private final ServerSocket service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final BoundedHttpClient calls = new BoundedHttpClient(
-            URI.create("http://127.0.0.1:" + service.getLocalPort() + "/"), "calls-of-test", PATIENCE, 1_000);
+            Host.system(),
+            URI.create("http://127.0.0.1:" + service.getLocalPort() + "/"),
+            "calls-of-test",
+            PATIENCE,
+            1_000);
     private final AtomicInteger questions = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
 

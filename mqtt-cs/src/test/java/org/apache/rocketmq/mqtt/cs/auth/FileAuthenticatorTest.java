@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
@@ -66,12 +67,14 @@ final class FileAuthenticatorTest {
     }
 
     private void write(String user, String password) throws IOException {
-        String hash = PasswordHash.of(password.getBytes(StandardCharsets.UTF_8)).text();
+        String hash = PasswordHash.of(Host.system(), password.getBytes(StandardCharsets.UTF_8))
+                .text();
         Files.writeString(file, user + ":" + hash + "\n");
     }
 
     private FileAuthenticator open(boolean last) {
         FileAuthenticator made = new FileAuthenticator(
+                Host.system(),
                 new FileAuthenticator.Settings(file, 1, ""),
                 StoredUsers.of(store.newFeed(), changes::add),
                 last,
@@ -111,8 +114,8 @@ final class FileAuthenticatorTest {
         assertThat(changes.get(changes.size() - 1)).accepts("alice").rejects("bob");
         assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.VALID);
 
-        storeAlice(
-                PasswordHash.ofScram("other".getBytes(StandardCharsets.UTF_8)).text());
+        storeAlice(PasswordHash.ofScram(Host.system(), "other".getBytes(StandardCharsets.UTF_8))
+                .text());
         assertThat(users.standingOf(alice)).isCompletedWithValue(LoginCheck.Standing.CHANGED);
         assertThat(verdict(users, by("c", "alice", "secret"))).isEqualTo(BAD);
         assertThat(verdict(users, by("c", "alice", "other"))).isInstanceOf(Accepted.class);
@@ -130,8 +133,8 @@ final class FileAuthenticatorTest {
                 .toCompletableFuture()
                 .join()
                 .get(0);
-        String hash =
-                PasswordHash.ofScram(password.getBytes(StandardCharsets.UTF_8)).text();
+        String hash = PasswordHash.ofScram(Host.system(), password.getBytes(StandardCharsets.UTF_8))
+                .text();
         storeAlice(StoredUser.edit("alice", hash, row).value());
     }
 
@@ -157,7 +160,7 @@ final class FileAuthenticatorTest {
 
     @Test
     void scramUsesTheKeysOfAStoredUser() {
-        ScramKeys keys = ScramKeys.of(new byte[] {1});
+        ScramKeys keys = ScramKeys.of(Host.system(), new byte[] {1});
         storeAlice(keys.text());
 
         Authenticator.Exchange exchange =

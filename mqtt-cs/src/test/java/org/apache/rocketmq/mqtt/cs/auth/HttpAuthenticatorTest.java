@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -62,7 +63,11 @@ final class HttpAuthenticatorTest {
 
     private HttpAuthenticator open(URI url, Duration timeout, int maxPending, Duration remembered) {
         return new HttpAuthenticator(
-                new HttpAuthSettings(url, "t0ken", timeout, maxPending, remembered), meters, () -> NOW, nanos::get);
+                Host.system(),
+                new HttpAuthSettings(url, "t0ken", timeout, maxPending, remembered),
+                meters,
+                () -> NOW,
+                nanos::get);
     }
 
     private void reopen(Duration timeout, int maxPending, Duration remembered) {
@@ -260,7 +265,7 @@ final class HttpAuthenticatorTest {
     void refusesAnInvalidTokenAtTheStartWithoutShowingIt() {
         HttpAuthSettings settings = new HttpAuthSettings(service.url(), "hu\nsh", PATIENCE, 1, PATIENCE);
 
-        assertThatThrownBy(() -> new HttpAuthenticator(settings, meters))
+        assertThatThrownBy(() -> new HttpAuthenticator(Host.system(), settings, meters))
                 .isInstanceOf(GatewayException.class)
                 .hasMessageStartingWith("httpAuthToken: ")
                 .hasMessageNotContaining("hu\n")

@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
@@ -361,10 +362,14 @@ final class JwtAuthenticatorTest {
     void limitsTheQueueOfSignatureChecks() throws IOException {
         CountingMeters meters = new CountingMeters();
         VerifierPool<CompletionStage<Verdict>> pool = new VerifierPool<>(
-                "token", VerifierPool.Order.OLDEST_FIRST, new VerifierPool.Limits(1, 1, 1 << 20, 0), meters);
+                Host.system(),
+                "token",
+                VerifierPool.Order.OLDEST_FIRST,
+                new VerifierPool.Limits(1, 1, 1 << 20, 0),
+                meters);
         JwtSettings settings = settings();
-        try (JwtAuthenticator authenticator =
-                new JwtAuthenticator(settings, pool, new JwtKeys(settings, rounds, meters), () -> NOW)) {
+        try (JwtAuthenticator authenticator = new JwtAuthenticator(
+                Host.system(), settings, pool, new JwtKeys(Host.system(), settings, rounds, meters), () -> NOW)) {
             Credentials shown = by("c", null, signed(JWSAlgorithm.ES256, EC, claims().build()));
             CompletableFuture<Void> held = new CompletableFuture<>();
             CompletableFuture<Void> holding = new CompletableFuture<>();

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
@@ -31,8 +32,8 @@ final class LoginQueueTest {
 
     private final FakePorts fakes = new FakePorts();
     private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
-    private final VerifierPool<Verdict> pool =
-            new VerifierPool<>("password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(1), fakes.meters);
+    private final VerifierPool<Verdict> pool = new VerifierPool<>(
+            Host.system(), "password", VerifierPool.Order.NEWEST_FIRST, VerifierPool.Limits.of(1), fakes.meters);
     private final Semaphore hashes = new Semaphore(0);
     private final List<String> hashed = new CopyOnWriteArrayList<>();
     /** Embedded channels must get their results on the thread of the test. */

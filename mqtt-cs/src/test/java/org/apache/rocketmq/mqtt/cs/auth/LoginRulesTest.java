@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -37,8 +38,10 @@ final class LoginRulesTest {
     private final Authorizer rules = new LoginAuthorizer(gateway);
 
     private static JwtClaims claims(String field, From from, MissingUser missing) {
-        return new JwtClaims(new JwtSettings(
-                from, Set.of(), "", null, null, Duration.ZERO, "", "", "sub", "", false, 1, field, missing));
+        return new JwtClaims(
+                Host.system(),
+                new JwtSettings(
+                        from, Set.of(), "", null, null, Duration.ZERO, "", "", "sub", "", false, 1, field, missing));
     }
 
     private static Verdict login(String field, String members) throws ParseException {
@@ -48,7 +51,7 @@ final class LoginRulesTest {
         assertThat(HttpAuthJson.verdict(
                         json.getBytes(StandardCharsets.UTF_8),
                         TestCredentials.by("c", "alice", "p"),
-                        new LoginRuleReader(field)))
+                        new LoginRuleReader(Host.system(), field)))
                 .isEqualTo(ofToken);
         return ofToken;
     }

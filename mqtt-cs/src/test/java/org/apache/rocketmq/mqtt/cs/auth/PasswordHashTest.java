@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,7 +22,7 @@ final class PasswordHashTest {
 
     @Test
     void matchesItsOwnHashes() {
-        PasswordHash made = PasswordHash.of(bytes("pässword"));
+        PasswordHash made = PasswordHash.of(Host.system(), bytes("pässword"));
 
         assertThat(made.text()).startsWith("$argon2id$v=19$m=19456,t=2,p=1$");
         assertThat(PasswordHash.parse(made.text()).matches(bytes("pässword"))).isTrue();
@@ -30,7 +31,7 @@ final class PasswordHashTest {
 
     @Test
     void matchesItsOwnHashesForScram() {
-        PasswordHash made = PasswordHash.ofScram(bytes("p\u00e4ssword"));
+        PasswordHash made = PasswordHash.ofScram(Host.system(), bytes("p\u00e4ssword"));
 
         assertThat(made.text()).startsWith("$scram-sha-256$i=15000$").doesNotContain(":");
         assertThat(PasswordHash.parse(made.text()).matches(bytes("p\u00e4ssword")))
@@ -53,8 +54,8 @@ final class PasswordHashTest {
 
     @Test
     void usesARandomSalt() {
-        assertThat(PasswordHash.of(bytes("p")).text())
-                .isNotEqualTo(PasswordHash.of(bytes("p")).text());
+        assertThat(PasswordHash.of(Host.system(), bytes("p")).text())
+                .isNotEqualTo(PasswordHash.of(Host.system(), bytes("p")).text());
     }
 
     /** Hashes by the reference programs of Argon2 and bcrypt, and by glibc's crypt. */
@@ -98,7 +99,7 @@ final class PasswordHashTest {
 
     @Test
     void toStringOmitsTheHash() {
-        PasswordHash made = PasswordHash.of(bytes("p"));
+        PasswordHash made = PasswordHash.of(Host.system(), bytes("p"));
 
         assertThat(made.toString())
                 .doesNotContain(made.text().substring(made.text().lastIndexOf('$')));

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -50,7 +51,7 @@ final class RemoteJwkSetTest {
     }
 
     private RemoteJwkSet open() {
-        return new RemoteJwkSet(service.url(), Duration.ofMinutes(5), rounds, meters, nanos::get);
+        return new RemoteJwkSet(Host.system(), service.url(), Duration.ofMinutes(5), rounds, meters, nanos::get);
     }
 
     private static void awaitRefresh(RemoteJwkSet keys) {

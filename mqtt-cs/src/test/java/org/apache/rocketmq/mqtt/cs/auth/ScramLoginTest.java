@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Continue;
@@ -44,15 +45,19 @@ final class ScramLoginTest {
         Files.write(
                 file,
                 List.of(
-                        "argon:" + PasswordHash.of(secret).text(),
-                        "alice:" + PasswordHash.ofScram(secret).text(),
-                        "a,b=2C:" + PasswordHash.ofScram(secret).text(),
-                        "é:" + PasswordHash.ofScram(secret).text()));
+                        "argon:" + PasswordHash.of(Host.system(), secret).text(),
+                        "alice:" + PasswordHash.ofScram(Host.system(), secret).text(),
+                        "a,b=2C:" + PasswordHash.ofScram(Host.system(), secret).text(),
+                        "é:" + PasswordHash.ofScram(Host.system(), secret).text()));
         chain.then("anonymous", new AnonymousAuthenticator(), false)
                 .then(
                         "file",
                         new FileAuthenticator(
-                                new FileAuthenticator.Settings(file, 1, ""), true, new ManualScheduler(), meters),
+                                Host.system(),
+                                new FileAuthenticator.Settings(file, 1, ""),
+                                true,
+                                new ManualScheduler(),
+                                meters),
                         true);
     }
 
@@ -117,13 +122,14 @@ final class ScramLoginTest {
     @ValueSource(strings = {"alice", "not-in-the-file"})
     void aStoredUserLogsInOnlyWithTheStoredPassword(String user) {
         MemoryAccessStore store = new MemoryAccessStore();
-        String hash =
-                PasswordHash.ofScram("stored".getBytes(StandardCharsets.UTF_8)).text();
+        String hash = PasswordHash.ofScram(Host.system(), "stored".getBytes(StandardCharsets.UTF_8))
+                .text();
         assertThat(store.write(AccessStore.USERS, List.of(new AccessStore.Edit(user, hash))))
                 .isCompletedWithValue(true);
         FileAuthenticator.Settings settings = new FileAuthenticator.Settings(folder.resolve("users"), 1, "");
         StoredUsers stored = StoredUsers.of(store.newFeed(), names -> {});
-        try (FileAuthenticator users = new FileAuthenticator(settings, stored, true, new ManualScheduler(), meters)) {
+        try (FileAuthenticator users =
+                new FileAuthenticator(Host.system(), settings, stored, true, new ManualScheduler(), meters)) {
             Supplier<Exchange> exchanges =
                     () -> Objects.requireNonNull(users.begin("SCRAM-SHA-256", by("c", null, null)));
             ScramClient client = new ScramClient(user, "stored");
@@ -162,7 +168,8 @@ final class ScramLoginTest {
 
     private String saltOfUnknownUser(String clusterSecret) {
         FileAuthenticator.Settings settings = new FileAuthenticator.Settings(folder.resolve("users"), 1, clusterSecret);
-        try (FileAuthenticator users = new FileAuthenticator(settings, true, new ManualScheduler(), meters)) {
+        try (FileAuthenticator users =
+                new FileAuthenticator(Host.system(), settings, true, new ManualScheduler(), meters)) {
             Exchange exchange = Objects.requireNonNull(users.begin("SCRAM-SHA-256", by("c", null, null)));
             return ScramClient.attribute(challenge(exchange, "unknown"), 2);
         }
@@ -171,7 +178,11 @@ final class ScramLoginTest {
     @Test
     void userCanSendThePasswordInstead() throws IOException {
         try (FileAuthenticator users = new FileAuthenticator(
-                new FileAuthenticator.Settings(folder.resolve("users"), 1, ""), true, new ManualScheduler(), meters)) {
+                Host.system(),
+                new FileAuthenticator.Settings(folder.resolve("users"), 1, ""),
+                true,
+                new ManualScheduler(),
+                meters)) {
             assertThat(verdict(users, by("c", "alice", "secret"))).hasFieldOrPropertyWithValue("user", "alice");
             assertThat(verdict(users, by("c", "alice", "wrong"))).isEqualTo(BAD);
         }

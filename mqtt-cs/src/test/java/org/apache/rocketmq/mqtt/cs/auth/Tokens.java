@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -76,8 +77,13 @@ final class Tokens {
 
     static JwtAuthenticator authenticator(JwtSettings settings, Scheduler scheduler, Meters meters, Instant now) {
         VerifierPool<CompletionStage<Verdict>> pool = new VerifierPool<>(
-                "token", VerifierPool.Order.OLDEST_FIRST, VerifierPool.Limits.of(settings.threads()), meters);
-        return new JwtAuthenticator(settings, pool, new JwtKeys(settings, scheduler, meters), () -> now);
+                Host.system(),
+                "token",
+                VerifierPool.Order.OLDEST_FIRST,
+                VerifierPool.Limits.of(settings.threads()),
+                meters);
+        return new JwtAuthenticator(
+                Host.system(), settings, pool, new JwtKeys(Host.system(), settings, scheduler, meters), () -> now);
     }
 
     /** Claims that are valid for a minute. */

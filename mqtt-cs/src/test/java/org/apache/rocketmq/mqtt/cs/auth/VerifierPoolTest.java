@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.auth.VerifierPool.Limits;
@@ -30,8 +31,8 @@ final class VerifierPoolTest {
 
     @Test
     void checksTheNewestPasswordFirstAndRefusesTheOldest() {
-        try (VerifierPool<Boolean> pool =
-                new VerifierPool<>("password", Order.NEWEST_FIRST, new Limits(1, 2, PLENTY, PLENTY), meters)) {
+        try (VerifierPool<Boolean> pool = new VerifierPool<>(
+                Host.system(), "password", Order.NEWEST_FIRST, new Limits(1, 2, PLENTY, PLENTY), meters)) {
             List<CompletableFuture<Boolean>> results = submit(pool, LoginAttempt.UNKNOWN, "running", "a", "b", "c");
             release.complete(true);
 
@@ -43,8 +44,8 @@ final class VerifierPoolTest {
 
     @Test
     void aQueueFullOfLoginsStillTakesRenewals() {
-        try (VerifierPool<Boolean> pool =
-                new VerifierPool<>("token", Order.OLDEST_FIRST, new Limits(1, 1, PLENTY, PLENTY), meters)) {
+        try (VerifierPool<Boolean> pool = new VerifierPool<>(
+                Host.system(), "token", Order.OLDEST_FIRST, new Limits(1, 1, PLENTY, PLENTY), meters)) {
             submit(pool, LoginAttempt.UNKNOWN, "running", "a");
             CompletableFuture<Boolean> renewal =
                     submit(pool, LoginAttempt.RENEWAL, "renewal").get(0);
@@ -59,7 +60,8 @@ final class VerifierPoolTest {
     @Test
     void limitsTheBytesOfClientsThatShareACheck() {
         Limits limits = new Limits(1, 100, 2L * LoginAttempt.UNKNOWN.weight(), PLENTY);
-        try (VerifierPool<Boolean> pool = new VerifierPool<>("password", Order.NEWEST_FIRST, limits, meters)) {
+        try (VerifierPool<Boolean> pool =
+                new VerifierPool<>(Host.system(), "password", Order.NEWEST_FIRST, limits, meters)) {
             List<CompletableFuture<Boolean>> results = submit(pool, LoginAttempt.UNKNOWN, "a", "a", "a");
             release.complete(true);
 
@@ -72,7 +74,8 @@ final class VerifierPoolTest {
     @Test
     void runsOnlyAsManyChecksAsFitIntoTheirMemory() {
         Limits limits = new Limits(64, 100, PLENTY, 2 * CHECK_BYTES);
-        try (VerifierPool<Boolean> pool = new VerifierPool<>("password", Order.NEWEST_FIRST, limits, meters)) {
+        try (VerifierPool<Boolean> pool =
+                new VerifierPool<>(Host.system(), "password", Order.NEWEST_FIRST, limits, meters)) {
             List<CompletableFuture<Boolean>> results = submit(pool, LoginAttempt.UNKNOWN, "a", "b", "c", "d", "e");
 
             assertThat(meters.gauge("mqtt_auth_passwords_waiting")).isEqualTo(3);
@@ -83,7 +86,8 @@ final class VerifierPoolTest {
 
     @Test
     void continuesAfterACheckHasFailed() {
-        try (VerifierPool<Integer> pool = new VerifierPool<>("token", Order.OLDEST_FIRST, Limits.of(1), meters)) {
+        try (VerifierPool<Integer> pool =
+                new VerifierPool<>(Host.system(), "token", Order.OLDEST_FIRST, Limits.of(1), meters)) {
             assertThatThrownBy(pool.submit(LoginAttempt.UNKNOWN, () -> Integer.valueOf(checked.get(0)))::join)
                     .hasCauseInstanceOf(IndexOutOfBoundsException.class);
             assertThat(pool.submit(LoginAttempt.UNKNOWN, () -> 1).join()).isEqualTo(1);

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Accepted;
 import org.apache.rocketmq.mqtt.common.port.Authenticator.Verdict;
@@ -33,18 +34,18 @@ final class X509AuthenticatorTest {
     private Verdict commonName(String subject, As as) {
         when(certificate.getSubjectX500Principal()).thenReturn(new X500Principal(subject));
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
-        return verdict(new X509Authenticator(Name.CN, as), by("c", certificate));
+        return verdict(new X509Authenticator(Name.CN, as, Host.system()), by("c", certificate));
     }
 
     private Verdict alternative(Name name, List<List<?>> names) throws CertificateParsingException {
         when(certificate.getSubjectAlternativeNames()).thenReturn(names);
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
-        return verdict(new X509Authenticator(name, As.USER), by("c", certificate));
+        return verdict(new X509Authenticator(name, As.USER, Host.system()), by("c", certificate));
     }
 
     @Test
     void abstainsWithoutACertificate() {
-        assertThat(verdict(new X509Authenticator(Name.CN, As.USER), by("c", "u", "p")))
+        assertThat(verdict(new X509Authenticator(Name.CN, As.USER, Host.system()), by("c", "u", "p")))
                 .isEqualTo(ABSTAINED);
     }
 
@@ -115,7 +116,7 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectAlternativeNames()).thenReturn(null);
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
 
-        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, Host.system()), by("c", certificate)))
                 .isEqualTo(NOT_AUTHORIZED);
     }
 
@@ -124,7 +125,7 @@ final class X509AuthenticatorTest {
         when(certificate.getSubjectAlternativeNames()).thenThrow(new CertificateParsingException("bad"));
         when(certificate.getNotAfter()).thenReturn(Date.from(END));
 
-        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER), by("c", certificate)))
+        assertThat(verdict(new X509Authenticator(Name.DNS, As.USER, Host.system()), by("c", certificate)))
                 .isEqualTo(NOT_AUTHORIZED);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,8 @@ final class InboundDecoderTest {
     void needsLittleMemoryIfNoReadEndsWithAPacket() {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
         EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline().addLast(new PacketDecoder(channel, 1_024, IncompletePackets.ofOneLoop(1, 1_024)));
+        channel.pipeline()
+                .addLast(new PacketDecoder(Host.system(), channel, 1_024, IncompletePackets.ofOneLoop(1, 1_024)));
         channel.writeInbound(
                 allocator.heapBuffer().writeBytes(Bytes.connect("c")).writeByte(0xC0));
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.codec.InboundFlow.HoldReason;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +36,7 @@ final class IncompletePacketsTest {
     private EmbeddedChannel client() {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        channel.pipeline().addLast(new PacketDecoder(channel, LARGEST, partials));
+        channel.pipeline().addLast(new PacketDecoder(Host.system(), channel, LARGEST, partials));
         channels.add(channel);
         return channel;
     }

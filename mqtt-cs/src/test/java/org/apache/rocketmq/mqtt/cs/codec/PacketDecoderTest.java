@@ -18,6 +18,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
@@ -38,7 +39,8 @@ final class PacketDecoderTest {
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final PacketDecoder decoder = new PacketDecoder(channel, MAX, IncompletePackets.ofOneLoop(1, MAX));
+    private final PacketDecoder decoder =
+            new PacketDecoder(Host.system(), channel, MAX, IncompletePackets.ofOneLoop(1, MAX));
 
     PacketDecoderTest() {
         channel.pipeline().addLast(decoder);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -48,15 +49,15 @@ final class PublishEncoderTest {
     void aNewAliasDoesNotExceedTheMaximumPacketSize_MQTT5_3_1_2_24(int propertyLength) {
         for (int payload = 16_383 - 8 - propertyLength - 10; payload < 16_383 - propertyLength; payload++) {
             Message message = message(propertyLength, payload);
-            int size = encode(new PublishEncoder(Integer.MAX_VALUE, 0), message);
+            int size = encode(new PublishEncoder(Host.system(), Integer.MAX_VALUE, 0), message);
             for (int limit = size; limit < size + 8; limit++) {
-                PublishEncoder encoder = new PublishEncoder(limit, 1);
+                PublishEncoder encoder = new PublishEncoder(Host.system(), limit, 1);
                 assertThat(encoder.accepts(message, Qos.AT_MOST_ONCE, List.of()))
                         .isTrue();
                 assertThat(encode(encoder, message)).isBetween(size, limit);
                 assertThat(encode(encoder, message)).isLessThanOrEqualTo(size);
             }
-            assertThat(new PublishEncoder(size - 1, 1).accepts(message, Qos.AT_MOST_ONCE, List.of()))
+            assertThat(new PublishEncoder(Host.system(), size - 1, 1).accepts(message, Qos.AT_MOST_ONCE, List.of()))
                     .isFalse();
         }
     }

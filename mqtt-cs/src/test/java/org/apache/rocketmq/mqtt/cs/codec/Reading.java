@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.Will;
@@ -53,7 +54,8 @@ record Reading(List<String> packets, @Nullable String refusal) {
 
     static Reading ours(byte[] sent) {
         EmbeddedChannel channel = new EmbeddedChannel();
-        channel.pipeline().addLast(new PacketDecoder(channel, LARGEST, IncompletePackets.ofOneLoop(1, LARGEST)));
+        channel.pipeline()
+                .addLast(new PacketDecoder(Host.system(), channel, LARGEST, IncompletePackets.ofOneLoop(1, LARGEST)));
         channel.writeInbound(Unpooled.copiedBuffer(sent));
         List<String> packets = new ArrayList<>();
         String refusal = null;

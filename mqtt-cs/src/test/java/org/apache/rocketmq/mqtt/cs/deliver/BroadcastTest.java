@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ class BroadcastTest {
     private static final int COMMAND = -1;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final SessionScheduler scheduler = new SessionScheduler(channel.eventLoop());
+    private final SessionScheduler scheduler = new SessionScheduler(Host.system(), channel.eventLoop());
     private final List<Integer> served = new ArrayList<>();
 
     @Test

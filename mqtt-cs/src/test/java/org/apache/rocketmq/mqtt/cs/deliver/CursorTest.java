@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -34,13 +35,14 @@ final class CursorTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EmbeddedChannel loopThatStandsStill = new EmbeddedChannel();
     private final EventLoopDelivery loop = new EventLoopDelivery(
+            Host.system(),
             ConnectSettings.builder().with(s -> s.maxInflight = 8).build(),
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
             fakes.newCache(),
             fakes.tracer,
-            new DeliveryMeters(fakes.meters),
+            new DeliveryMeters(Host.system(), fakes.meters),
             loopThatStandsStill.eventLoop());
     private final SessionDelivery session = TestDelivery.to(channel, loop);
     private final HandMade queue = new HandMade();

@@ -7,6 +7,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -22,13 +23,14 @@ final class EventLoopDeliveryTest {
     private final FakePorts fakes = new FakePorts();
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EventLoopDelivery loop = new EventLoopDelivery(
+            Host.system(),
             ConnectSettings.builder().build(),
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
             fakes.newCache(),
             fakes.tracer,
-            new DeliveryMeters(fakes.meters),
+            new DeliveryMeters(Host.system(), fakes.meters),
             channel.eventLoop());
     private final List<QueueSubscription> attached = new ArrayList<>();
 

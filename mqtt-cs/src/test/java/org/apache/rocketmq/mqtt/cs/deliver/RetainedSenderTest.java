@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -42,13 +43,14 @@ final class RetainedSenderTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EmbeddedChannel loopThatStandsStill = new EmbeddedChannel();
     private final EventLoopDelivery loop = new EventLoopDelivery(
+            Host.system(),
             ConnectSettings.builder().with(s -> s.maxInflight = 32).build(),
             fakes.ports().queues(),
             fakes.store,
             fakes.metadata,
             fakes.newCache(),
             fakes.tracer,
-            new DeliveryMeters(fakes.meters),
+            new DeliveryMeters(Host.system(), fakes.meters),
             loopThatStandsStill.eventLoop());
     private final SessionDelivery session = TestDelivery.to(channel, loop);
     private final Watched store = new Watched();

@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -26,7 +27,7 @@ import org.apache.rocketmq.mqtt.cs.FrontConnection;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
 import org.apache.rocketmq.mqtt.cs.LinkActivity;
 import org.apache.rocketmq.mqtt.cs.MoveRequest;
-import org.apache.rocketmq.mqtt.cs.SocketIo;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.link.Availability;
 import org.apache.rocketmq.mqtt.cs.link.LinkAcceptor;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
@@ -56,11 +57,11 @@ final class EchoGateway implements StreamAcceptor, Closeable {
     /** A session moves by itself after this many bytes. */
     volatile int bytesPerSession = Integer.MAX_VALUE;
 
-    private final EventLoopGroup loop = SocketIo.newGroup(1, "echo");
+    private final EventLoopGroup loop = Network.system().newLoops(1, "echo");
     private final LinkAcceptor links;
 
     EchoGateway(LinkSecurity security, int port) {
-        links = new LinkAcceptor(security, this, loop, meters);
+        links = new LinkAcceptor(Host.system(), Network.system(), security, this, loop, meters);
         address = links.bind(new InetSocketAddress("127.0.0.1", port), loop);
     }
 

@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 import org.apache.rocketmq.mqtt.cs.net.RawClient;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +64,12 @@ abstract class FrontTestBase {
         settings.closeTimeout = closeTimeout;
         settings.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
         List<String> gateways = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-        Front front = with(new Front(new FrontSettings(settings.build(), gateways, security), meters, bufferBytes));
+        Front front = with(new Front(
+                Host.system(),
+                Network.system(),
+                new FrontSettings(settings.build(), gateways, security),
+                meters,
+                bufferBytes));
         front.start();
         return front;
     }

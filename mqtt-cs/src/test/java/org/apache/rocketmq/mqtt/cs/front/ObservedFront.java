@@ -6,10 +6,12 @@ import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.cs.WholeGateway;
 import org.apache.rocketmq.mqtt.cs.link.LinkSecurity;
 
@@ -32,7 +34,11 @@ public final class ObservedFront implements WholeGateway, AutoCloseable {
         ConnectSettings.Builder clients = ConnectSettings.builder();
         clients.eventLoops = 1;
         clients.listeners = List.of(Listener.tcp("mqtt", "127.0.0.1", 0));
-        front = new Front(new FrontSettings(clients.build(), List.of(link), new LinkSecurity(secret, null)), meters);
+        front = new Front(
+                Host.system(),
+                Network.system(),
+                new FrontSettings(clients.build(), List.of(link), new LinkSecurity(secret, null)),
+                meters);
         front.start();
         runUntil(() -> front.readyGateways() == 1);
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -42,7 +43,8 @@ final class GroupDispatcherTest {
     private long lastOffset;
 
     private GroupDispatcher dispatcher(Distribution distribution) {
-        GroupDispatcher dispatcher = new GroupDispatcher(new Recorder(), distribution, () -> 0, cache.budget());
+        GroupDispatcher dispatcher =
+                new GroupDispatcher(Host.system(), new Recorder(), distribution, () -> 0, cache.budget());
         dispatcher.resumed(Set.of());
         return dispatcher;
     }
@@ -347,7 +349,7 @@ final class GroupDispatcherTest {
     }
 
     private GroupDispatcher queue() {
-        GroupDispatcher queue = GroupDispatcher.ofQueue(new Recorder(), () -> 0, cache.budget());
+        GroupDispatcher queue = GroupDispatcher.ofQueue(Host.system(), new Recorder(), () -> 0, cache.budget());
         queue.resumed(Set.of());
         return queue;
     }
@@ -414,7 +416,7 @@ final class GroupDispatcherTest {
     @Test
     void aMemberThatArrivesBeforeItsMoveIsKnownKeepsItsMessagesAndTheirOrder() {
         GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
-        ExpectedMembers expected = new ExpectedMembers(dispatcher, () -> 0);
+        ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, () -> 0);
         Member before = join(dispatcher, "before", 2);
         dispatch(dispatcher, "a", "a", "a");
         SharedGroup.Kept kept =

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -34,7 +35,7 @@ final class ConnectionLimiterTest {
     private ConnectionLimiter limiter = limiter(ConnectSettings.builder());
 
     private ConnectionLimiter limiter(ConnectSettings.Builder settings) {
-        return new ConnectionLimiter(settings.build(), meters, () -> overloaded, TrafficObserver.NONE);
+        return new ConnectionLimiter(Host.system(), settings.build(), meters, () -> overloaded, TrafficObserver.NONE);
     }
 
     private ConnectionLimiter limiter(ConnectionLimits limits) {

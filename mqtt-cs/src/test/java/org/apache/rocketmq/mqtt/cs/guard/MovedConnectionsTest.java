@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.TrafficObserver;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -22,8 +23,8 @@ final class MovedConnectionsTest {
         settings.maxConnections = 2;
         settings.connectionLimits = new ConnectionLimits(
                 1, 1, new ConnectionLimits.PerAddress(1, 1, 1), TestGateway.NO_BAN, TestGateway.NO_BAN);
-        ConnectionLimiter limiter =
-                new ConnectionLimiter(settings.build(), new CountingMeters(), () -> true, TrafficObserver.NONE);
+        ConnectionLimiter limiter = new ConnectionLimiter(
+                Host.system(), settings.build(), new CountingMeters(), () -> true, TrafficObserver.NONE);
         List<EmbeddedChannel> channels = List.of(new EmbeddedChannel(), new EmbeddedChannel(), new EmbeddedChannel());
 
         assertThat(channels.stream().map(channel -> limiter.acceptMoved(channel, ADDRESS)))

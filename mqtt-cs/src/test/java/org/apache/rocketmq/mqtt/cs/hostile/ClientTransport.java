@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.apache.rocketmq.mqtt.common.hostile.ClientWrite;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.Listener;
@@ -68,7 +69,8 @@ enum ClientTransport {
     }
 
     private static Transport transport(Listener listener, int maxPacketSize) {
-        try (Transports transports = new Transports(List.of(listener), maxPacketSize, new CountingMeters())) {
+        try (Transports transports =
+                new Transports(Host.system(), List.of(listener), maxPacketSize, new CountingMeters())) {
             return transports.of(listener);
         }
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.codec.IncompletePackets;
 import org.apache.rocketmq.mqtt.cs.codec.Packet;
@@ -51,7 +52,8 @@ final class FuzzedCodecTest {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true, true);
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.pipeline()
-                .addLast(new PacketDecoder(channel, MAX_PACKET_SIZE, IncompletePackets.ofOneLoop(1, MAX_PACKET_SIZE)));
+                .addLast(new PacketDecoder(
+                        Host.system(), channel, MAX_PACKET_SIZE, IncompletePackets.ofOneLoop(1, MAX_PACKET_SIZE)));
         List<String> read = new ArrayList<>();
         for (int from = 0; from < data.length; from += step) {
             byte[] piece = Arrays.copyOfRange(data, from, Math.min(data.length, from + step));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -40,7 +41,8 @@ final class TlsPair {
             TlsFiles files = authority.server("gateway").write(folder, "gateway");
             TlsSettings terms = TlsSettings.of(files.certificate(), files.key());
             Listener listener = Listener.tcp("tls", "127.0.0.1", 0).with(terms);
-            try (Transports transports = new Transports(List.of(listener), 1 << 20, new CountingMeters())) {
+            try (Transports transports =
+                    new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {
                 return new TlsPair(transports.of(listener), authority.trusting(null));
             } finally {
                 remove(folder);

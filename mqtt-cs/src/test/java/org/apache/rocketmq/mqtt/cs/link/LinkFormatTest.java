@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
@@ -121,8 +122,8 @@ final class LinkFormatTest {
     }
 
     private End linkedFront() {
-        End front = new End(LinkSide.ofFront(SECRET, meters), new EmbeddedChannel());
-        End gateway = new End(LinkSide.ofGateway(SECRET, meters), new EmbeddedChannel());
+        End front = new End(LinkSide.ofFront(Host.system(), SECRET, meters), new EmbeddedChannel());
+        End gateway = new End(LinkSide.ofGateway(Host.system(), SECRET, meters), new EmbeddedChannel());
         for (int i = 0; i < 2; i++) {
             gateway.socket.writeInbound(sent(front.socket));
             front.socket.writeInbound(sent(gateway.socket));

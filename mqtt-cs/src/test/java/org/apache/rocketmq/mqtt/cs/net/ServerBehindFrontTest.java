@@ -42,9 +42,7 @@ final class ServerBehindFrontTest {
         settings.listeners = List.of(listener);
         List<String> gateways =
                 List.of("127.0.0.1:" + server.acceptFronts(SECRET).getPort());
-        Front front = new Front(new FrontSettings(settings.build(), gateways, SECRET), meters);
-        front.start();
-        return front;
+        return Servers.startFront(new FrontSettings(settings.build(), gateways, SECRET), meters);
     }
 
     private static InetSocketAddress addressOf(Front front) {

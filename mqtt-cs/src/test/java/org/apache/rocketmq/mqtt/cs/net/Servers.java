@@ -8,9 +8,14 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.Listener;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.front.Front;
+import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 
 /** Servers on free ports of 127.0.0.1, with the other modules in memory. Nothing may remain when they are closed. */
 final class Servers {
@@ -70,5 +75,12 @@ final class Servers {
         assertThat(fakes.metadata.size()).isZero();
         assertThat(fakes.store.watchedQueues()).isZero();
         assertThat(fakes.meters.gauge("mqtt_connections")).isZero();
+    }
+
+    /** The caller closes it. */
+    static Front startFront(FrontSettings settings, Meters meters) {
+        Front front = new Front(Host.system(), Network.system(), settings, meters);
+        front.start();
+        return front;
     }
 }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
@@ -205,7 +206,7 @@ final class TlsListenerTest extends TlsTestBase {
             }
         });
         Listener listener = listener(terms);
-        try (Transports transports = new Transports(List.of(listener), 1 << 20, new CountingMeters())) {
+        try (Transports transports = new Transports(Host.system(), List.of(listener), 1 << 20, new CountingMeters())) {
             transports.of(listener).addHandlers(channel.pipeline(), "next", new TlsHandshakeQueue(channel.eventLoop()));
         }
         channel.writeInbound(Unpooled.copiedBuffer(connectAs("c", "user", "password")));

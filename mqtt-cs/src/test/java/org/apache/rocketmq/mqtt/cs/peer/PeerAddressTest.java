@@ -8,10 +8,12 @@ import static org.awaitility.Awaitility.await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,8 +31,11 @@ class PeerAddressTest {
     }
 
     private PeerConnections node(int port) {
-        PeerConnections node =
-                new PeerConnections(new PeerSettings("127.0.0.1", port, "127.0.0.1", SECRET, null), meters);
+        PeerConnections node = new PeerConnections(
+                Host.system(),
+                Network.system(),
+                new PeerSettings("127.0.0.1", port, "127.0.0.1", SECRET, null),
+                meters);
         open.add(node);
         return node;
     }
@@ -74,7 +79,8 @@ class PeerAddressTest {
 
     @Test
     void doesNotAdvertiseTheWildcardAddress() {
-        PeerConnections node = new PeerConnections(new PeerSettings("0.0.0.0", 0, "gateway-2", SECRET, null), meters);
+        PeerConnections node = new PeerConnections(
+                Host.system(), Network.system(), new PeerSettings("0.0.0.0", 0, "gateway-2", SECRET, null), meters);
         open.add(node);
 
         assertThat(node.bind("two")).matches("gateway-2:\\d+");

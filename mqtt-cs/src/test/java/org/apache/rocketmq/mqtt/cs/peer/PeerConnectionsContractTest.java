@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Handler;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.PeersContract;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.junit.jupiter.api.AfterEach;
 
 /** Tests {@link PeerConnections} with the contract of {@link Peers}. */
@@ -22,7 +24,10 @@ class PeerConnectionsContractTest extends PeersContract {
     @Override
     protected Peers join(String name, Handler takeovers) {
         PeerConnections node = new PeerConnections(
-                new PeerSettings("127.0.0.1", 0, "127.0.0.1", "a secret", null), new CountingMeters());
+                Host.system(),
+                Network.system(),
+                new PeerSettings("127.0.0.1", 0, "127.0.0.1", "a secret", null),
+                new CountingMeters());
         node.serve(Service.TAKEOVER, takeovers);
         String address = node.bind(name);
         FakeNodes view = new FakeNodes(name);

@@ -17,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,7 +55,7 @@ class PeerConnectionsTest {
                 Duration.ofMillis(1_200),
                 Duration.ofMillis(1_500),
                 null);
-        PeerConnections node = new PeerConnections(settings, counting);
+        PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
         return node;

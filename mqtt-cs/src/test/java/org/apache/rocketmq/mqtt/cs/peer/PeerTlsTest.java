@@ -18,12 +18,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +68,7 @@ final class PeerTlsTest {
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(10),
                 tls);
-        PeerConnections node = new PeerConnections(settings, counting);
+        PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, counting);
         node.serve(Service.TAKEOVER, (caller, request) -> CompletableFuture.completedStage(request));
         open.add(node);
         return node;
@@ -159,7 +161,7 @@ final class PeerTlsTest {
                 Duration.ofSeconds(3),
                 Duration.ofMillis(500),
                 authority.issue("one"));
-        PeerConnections node = new PeerConnections(hasty, meters);
+        PeerConnections node = new PeerConnections(Host.system(), Network.system(), hasty, meters);
         open.add(node);
         RawPeer mute = new RawPeer("127.0.0.1", node.bind("one"));
         open.add(mute);

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,7 +40,7 @@ final class UntrustedPeersTest {
                 Duration.ofSeconds(20),
                 Duration.ofSeconds(20),
                 null);
-        PeerConnections node = new PeerConnections(settings, meters);
+        PeerConnections node = new PeerConnections(Host.system(), Network.system(), settings, meters);
         node.serve(Service.TAKEOVER, (caller, request) -> {
             served.incrementAndGet();
             return CompletableFuture.completedStage(request);

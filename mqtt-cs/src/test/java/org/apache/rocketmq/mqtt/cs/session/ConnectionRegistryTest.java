@@ -9,6 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.ChannelOwner;
@@ -21,7 +22,7 @@ final class ConnectionRegistryTest {
 
     private static final ClientId CLIENT = new ClientId("c");
 
-    private final ConnectionRegistry registry = new ConnectionRegistry();
+    private final ConnectionRegistry registry = new ConnectionRegistry(Host.system());
     private final List<String> sentAway = new ArrayList<>();
 
     private @Nullable ConnectionSlot register(String name, long epoch) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -37,7 +38,7 @@ final class SuccessionTest {
             Map.of());
 
     private final Succession succession = NodeServices.of(
-                    ConnectSettings.builder().build(), new FakePorts().ports())
+                    Host.system(), ConnectSettings.builder().build(), new FakePorts().ports())
             .succession();
 
     private CompletionStage<Boolean> allows(String ofHolder, String ofNext, @Nullable String node) {

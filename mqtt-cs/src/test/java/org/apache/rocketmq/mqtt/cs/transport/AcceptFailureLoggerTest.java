@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ final class AcceptFailureLoggerTest {
 
     @Test
     void logsTheReasonOnce() {
-        EmbeddedChannel socket = new EmbeddedChannel(new AcceptFailureLogger("mqtt"));
+        EmbeddedChannel socket = new EmbeddedChannel(new AcceptFailureLogger(Host.system(), "mqtt"));
         for (int i = 0; i < 3; i++) {
             socket.pipeline().fireExceptionCaught(new IOException("Too many open files"));
         }

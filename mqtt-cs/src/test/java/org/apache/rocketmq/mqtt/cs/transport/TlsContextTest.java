@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.file.Path;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.tls.TestAuthority;
 import org.apache.rocketmq.mqtt.common.tls.TlsFiles;
@@ -41,7 +42,7 @@ final class TlsContextTest {
                 TlsSettings.CIPHERS,
                 library,
                 TlsSettings.DEFAULT_RELOAD);
-        TlsContext context = new TlsContext(settings, new CountingMeters());
+        TlsContext context = new TlsContext(Host.system(), settings, new CountingMeters());
         assertThat(context.newHandler(UnpooledByteBufAllocator.DEFAULT) instanceof TlsLibraryChoice)
                 .isEqualTo(expected);
     }
