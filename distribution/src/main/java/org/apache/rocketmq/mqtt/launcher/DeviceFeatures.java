@@ -162,7 +162,7 @@ final class DeviceFeatures {
         Forwarding forwarding = server.forward(
                 forwards,
                 parts.gateways.duties(),
-                forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters));
+                forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host));
         served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
         CompletionStage<Void> unusedFirst = forwarding.reload();
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {

@@ -52,7 +52,8 @@ final class OwnStorage implements Storage {
                 new QueueDirectory(parts.routes(), hasPrivateP2p),
                 archive::idOf,
                 parts.gateways().nodes().self(),
-                parts.meters());
+                parts.meters(),
+                parts.host());
     }
 
     @Override
@@ -118,7 +119,8 @@ final class OwnStorage implements Storage {
                 parts.gateways(),
                 parts.settings().events().figures() ? figures : null,
                 parts.scheduler(),
-                parts.meters());
+                parts.meters(),
+                parts.host());
     }
 
     @Override

@@ -433,7 +433,7 @@ public final class DataServer implements AutoCloseable {
     /** To be called once, before {@link #start}: from then on, messages of backend services get receipts too. */
     public void openReceipts(Timetable timetable, ReceiptDesk.Settings wanted) {
         ReceiptDesk desk = new ReceiptDesk(
-                timetable, wanted, queues, archive()::idOf, gateways.nodes().self(), meters);
+                timetable, wanted, queues, archive()::idOf, gateways.nodes().self(), meters, host);
         backend.receipts().use(desk::expectAccepted);
         receipts = desk;
     }

@@ -2,8 +2,10 @@
 package org.apache.rocketmq.mqtt.ds;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
 import org.apache.rocketmq.mqtt.ds.directory.TopicRules;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
@@ -68,8 +70,8 @@ public record StoreSettings(
 
     public StoreSettings {
         nameServers = List.copyOf(nameServers);
-        reservedTopics = Set.copyOf(reservedTopics);
-        feedTopics = Set.copyOf(feedTopics);
+        reservedTopics = Collections.unmodifiableSet(new TreeSet<>(reservedTopics));
+        feedTopics = Collections.unmodifiableSet(new TreeSet<>(feedTopics));
         if (nameServers.isEmpty()) {
             throw new IllegalArgumentException("nameServers: none (expected: at least one host:port)");
         }

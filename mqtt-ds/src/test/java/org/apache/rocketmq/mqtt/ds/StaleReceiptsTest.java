@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -54,7 +55,8 @@ final class StaleReceiptsTest {
                 new QueueDirectory(lag),
                 (name, key) -> "a." + key,
                 "gateway",
-                new CountingMeters());
+                new CountingMeters(),
+                Host.system());
         assertThat(desk.expect(DeviceMessage.of(topic, "open", Qos.AT_LEAST_ONCE), "order", "key", null))
                 .isCompleted();
         return new String(added.get(0).message().payload().bytes(), StandardCharsets.UTF_8);

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.bench.mqtt.Stamp;
@@ -82,7 +83,8 @@ public final class FormatBenchmarks {
         /** To the text of the properties, as a send request has it. */
         @Benchmark
         public String encode() {
-            Map<String, String> properties = MessageCodec.encode(message).properties();
+            Map<String, String> properties = MessageCodec.encode(message, MessageClientIDSetter.createUniqID())
+                    .properties();
             properties.put(MessageProperties.DISPATCH_LIST, QUEUE);
             return MessageDecoder.messageProperties2String(properties);
         }

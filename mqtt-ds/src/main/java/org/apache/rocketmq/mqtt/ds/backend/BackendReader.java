@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -92,7 +91,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         level.equals(parents.defaultTopic()) || cluster.routes().mayExist(level),
                 level -> allAwaitTopics.getAsBoolean() ? exists(topics, level) : CompletableFuture.completedStage(true),
                 new LevelChanges(),
-                System::nanoTime);
+                cluster.host()::nanos);
         this.context = new BackendContext(
                 cluster,
                 levels,
@@ -116,7 +115,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
                         meters.counter("mqtt_pulls", "kind", "feed"),
                         meters.counter("mqtt_feed_failures"),
                         meters.discard("feed_not_handled"),
-                        new LogThrottle(System::nanoTime)));
+                        new LogThrottle(cluster.host()::nanos)));
     }
 
     private static CompletionStage<Boolean> exists(TopicDirectory topics, String topic) {
@@ -149,7 +148,10 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         levels.started();
         context.owner().execute(context.subscribed()::started);
         TopicDiscovery discovery = new TopicDiscovery(
-                context.cluster().routes()::topics, this::onTopics, context.owner(), System::nanoTime);
+                context.cluster().routes()::topics,
+                this::onTopics,
+                context.owner(),
+                context.cluster().host()::nanos);
         CommitLogTracker commitLogs = context.cluster().commitLogs();
         return commitLogs
                 .marksOfLastRun()
@@ -191,7 +193,7 @@ public final class BackendReader implements RouteListener, AutoCloseable {
         Cluster cluster = context.cluster();
         if (cluster.answering().containsAll(cluster.expected())) {
             newTopicStart.onListed(
-                    cluster.commitLogs().knownMarks(), System.nanoTime(), context.subscribed()::storeLateStarts);
+                    cluster.commitLogs().knownMarks(), cluster.host().nanos(), context.subscribed()::storeLateStarts);
         } else {
             newTopicStart.onIncompleteList();
         }
@@ -271,7 +273,9 @@ public final class BackendReader implements RouteListener, AutoCloseable {
     @Override
     public void close() {
         try {
-            Stages.start(this::end, context.owner()).get(CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            context.cluster()
+                    .host()
+                    .await(Stages.start(this::end, context.owner()), Duration.ofMillis(CLOSE_TIMEOUT_MILLIS));
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn(
                     "some messages of backend services are still being handled, the next reader handles them again", e);

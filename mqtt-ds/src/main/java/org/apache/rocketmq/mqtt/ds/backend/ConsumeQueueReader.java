@@ -200,7 +200,10 @@ final class ConsumeQueueReader {
             return; // the messages are read again, since their copies may be lost
         }
         if (mayHaveCopies) {
-            recent.add(checkpointOffset, queue.broker().mark(), System.nanoTime());
+            recent.add(
+                    checkpointOffset,
+                    queue.broker().mark(),
+                    queue.broker().host().nanos());
         }
         moveTo(next);
     }

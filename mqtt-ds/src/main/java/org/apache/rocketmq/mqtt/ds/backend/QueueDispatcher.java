@@ -116,7 +116,12 @@ final class QueueDispatcher implements QueueHandler {
     private CompletionStage<Void> dispatch(List<Dispatch> block) {
         return needed(block)
                 .thenCompose(needed -> inTurn(
-                        DispatchStep.plan(needed, broker, store.references(), System.currentTimeMillis()), this::run));
+                        DispatchStep.plan(
+                                needed,
+                                broker,
+                                store.references(),
+                                broker.host().millis()),
+                        this::run));
     }
 
     private CompletionStage<List<Dispatch>> needed(List<Dispatch> messages) {

@@ -117,7 +117,7 @@ final class ShardReader implements ShardAssignment {
         known.addAll(checkpoints.topics(routed.name()));
         stored.addAll(known);
         context.levels().onTopics(checkpoints.topics(routed.name())); // the list lacks those of a broker that is away
-        long longAgo = System.nanoTime() - KEEP_NANOS; // forget them at once: nothing reads them now
+        long longAgo = context.cluster().host().nanos() - KEEP_NANOS; // forget them at once: nothing reads them now
         known.stream().filter(topic -> !isSubscribed(topic)).forEach(topic -> unsubscribedSince.put(topic, longAgo));
         subscribed.topics().stream()
                 .filter(topic -> topic.equals(AgreedStartPoints.ALL) || inShard.test(topic))
@@ -135,7 +135,7 @@ final class ShardReader implements ShardAssignment {
     }
 
     private void unsubscribedNow(String topic) {
-        unsubscribedSince.put(topic, System.nanoTime());
+        unsubscribedSince.put(topic, context.cluster().host().nanos());
     }
 
     /** A topic of the shard, or all topics, got the first subscription. */
@@ -198,7 +198,7 @@ final class ShardReader implements ShardAssignment {
         if (over || !isSure()) {
             return;
         }
-        long now = System.nanoTime();
+        long now = context.cluster().host().nanos();
         List<String> due = unsubscribedSince.entrySet().stream()
                 .filter(entry -> now - entry.getValue() >= KEEP_NANOS)
                 .map(Map.Entry::getKey)

@@ -70,7 +70,7 @@ public final class TopicFollower implements Duty {
                 meters.counter("mqtt_pulls", "kind", handler.name()),
                 meters.counter("mqtt_feed_failures"),
                 meters.discard("feed_not_handled"),
-                new LogThrottle(System::nanoTime));
+                new LogThrottle(cluster.host()::nanos));
     }
 
     public String duty() {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -85,7 +86,7 @@ final class TopicReaders {
     }
 
     Set<String> topics() {
-        return Set.copyOf(readers.keySet());
+        return new TreeSet<>(readers.keySet());
     }
 
     /** @return completes when no message of the topic is being handled */

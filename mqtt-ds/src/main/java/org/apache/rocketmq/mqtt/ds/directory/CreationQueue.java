@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.directory;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -8,11 +9,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class CreationQueue {
 
     private record Request(long sinceNanos, CompletableFuture<Outcome> outcome) {}
 
+    private final Host host;
     private final Bookmarks bookmarks;
     private final TopicRules rules;
     private final Predicate<String> exists;
@@ -57,7 +59,9 @@ final class CreationQueue {
             Predicate<String> exists,
             Function<String, CompletionStage<Boolean>> isDeleted,
             Function<String, CompletionStage<?>> create,
-            LongSupplier nanos) {
+            LongSupplier nanos,
+            Host host) {
+        this.host = host;
         this.bookmarks = bookmarks;
         this.rules = rules;
         this.exists = exists;
@@ -158,8 +162,8 @@ final class CreationQueue {
                 .thenApply(stored -> new TopicClaims(stored, rules.maxNumbered(), exists));
     }
 
-    private static <T> CompletionStage<T> inTime(CompletionStage<T> call) {
-        return call.toCompletableFuture().copy().orTimeout(METADATA_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    private <T> CompletionStage<T> inTime(CompletionStage<T> call) {
+        return host.within(Duration.ofMillis(METADATA_TIMEOUT_MILLIS), call);
     }
 
     private CompletionStage<Void> createAll(List<String> granted) {

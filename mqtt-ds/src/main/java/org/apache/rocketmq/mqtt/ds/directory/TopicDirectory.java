@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
@@ -56,7 +56,7 @@ public final class TopicDirectory {
     private final Meters.Counter refused;
     private final AtomicBoolean warned = new AtomicBoolean();
     private final AtomicBoolean needsRoom = new AtomicBoolean();
-    private final AtomicLong nextEarlyLookupNanos = new AtomicLong(System.nanoTime() - TimeUnit.SECONDS.toNanos(1));
+    private final AtomicLong nextEarlyLookupNanos;
     private final Map<String, TopicQueues> topics = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<TopicQueues>> resolving = new ConcurrentHashMap<>();
     private final Set<String> missing = ConcurrentHashMap.newKeySet(); // stored in the default topic instead
@@ -84,6 +84,7 @@ public final class TopicDirectory {
     /** @param ownTopics those that the gateway requires, with the default topic; created regardless of the limits */
     public TopicDirectory(
             Cluster cluster, TopicRules rules, String defaultTopic, Set<String> ownTopics, Meters meters) {
+        this.nextEarlyLookupNanos = new AtomicLong(cluster.host().nanos() - TimeUnit.SECONDS.toNanos(1));
         this.cluster = cluster;
         this.rules = rules;
         this.defaultTopic = defaultTopic;
@@ -96,7 +97,8 @@ public final class TopicDirectory {
                         ? CompletableFuture.completedStage(false)
                         : cluster.routes().isGone(topic),
                 this::findOrCreate,
-                System::nanoTime);
+                cluster.host()::nanos,
+                cluster.host());
         this.refused = meters.counter("mqtt_topics_refused");
         meters.gauge("mqtt_topics_missing", missing::size);
     }
@@ -184,12 +186,12 @@ public final class TopicDirectory {
     }
 
     private boolean mayLookUpEarly() {
-        return missing.size() < MAX_EARLY_LOOKUPS && System.nanoTime() - nextEarlyLookupNanos.get() >= 0;
+        return missing.size() < MAX_EARLY_LOOKUPS && cluster.host().nanos() - nextEarlyLookupNanos.get() >= 0;
     }
 
     private void countEarlyLookup() {
         long second = TimeUnit.SECONDS.toNanos(1);
-        long earliest = System.nanoTime() - second;
+        long earliest = cluster.host().nanos() - second;
         nextEarlyLookupNanos.updateAndGet(
                 next -> (next - earliest < 0 ? earliest : next) + second / EARLY_LOOKUPS_PER_SECOND);
     }
@@ -236,12 +238,10 @@ public final class TopicDirectory {
      */
     public CompletionStage<TopicQueues> resolveInTime(String topic, long nanosLeft) {
         CompletionStage<TopicQueues> resolved = resolve(topic);
-        return resolved.thenApply(queues -> true)
-                .toCompletableFuture()
-                .completeOnTimeout(false, nanosLeft - rules.patience().toNanos(), TimeUnit.NANOSECONDS)
-                .handle((isInTime, fault) -> fault == null
-                        ? !isInTime
-                        : nanosLeft <= rules.patience().toNanos())
+        Duration limit = Duration.ofNanos(nanosLeft).minus(rules.patience());
+        return cluster.host()
+                .within(limit, resolved)
+                .handle((queues, fault) -> fault instanceof TimeoutException || (fault != null && limit.toNanos() <= 0))
                 .thenCompose(isOver -> isOver && (isMissing(topic) || requested.contains(topic))
                         ? useDefault(topic, postponed, "topic " + topic + ": not created in time")
                         : resolved);
@@ -443,8 +443,9 @@ public final class TopicDirectory {
         if (lookups == 0 || !isAsCreated(found) || found.counts().keySet().containsAll(writableBrokers())) {
             return CompletableFuture.completedStage(found);
         }
-        Executor later = CompletableFuture.delayedExecutor(LOOKUP_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        return CompletableFuture.supplyAsync(() -> topic, later)
+        return cluster.host()
+                .delay(Duration.ofMillis(LOOKUP_PAUSE_MILLIS))
+                .thenApply(over -> topic)
                 .thenCompose(cluster.routes()::queues)
                 .thenCompose(again -> awaitAllBrokers(topic, again.orElse(found), lookups - 1));
     }

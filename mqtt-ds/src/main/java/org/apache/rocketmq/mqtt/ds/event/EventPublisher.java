@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
@@ -37,6 +38,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
     private static final String WEBHOOK_DUTY = "webhook";
     private static final long CLOSE_SECONDS = 3;
 
+    private final Host host;
     private final List<EventBuffer> buffers = new ArrayList<>();
     private StoredClientEvents history = EventHistory.NONE;
     private @Nullable FiguresPublisher figuresPublisher;
@@ -68,22 +70,18 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
                 gateways,
                 settings.figures() ? figures : null,
                 scheduler,
-                meters);
+                meters,
+                stores.cluster().host());
         String self = gateways.nodes().self();
 
         history = new EventHistory(settings.topic(), stores.cluster());
         if (!settings.topic().isEmpty()) {
             EventTopic topic = new EventTopic(
-                    settings.topic(),
-                    self,
-                    stores.topics(),
-                    stores.cluster().calls().sends(),
-                    scheduler,
-                    meters);
+                    settings.topic(), self, stores.topics(), stores.cluster().calls(), scheduler, meters);
             buffers.add(new EventBuffer(topic, scheduler, meters));
         }
         settings.webhook().ifPresent(target -> {
-            Webhook started = new Webhook(target, scheduler, meters);
+            Webhook started = new Webhook(target, scheduler, meters, host);
             webhook = started;
             TopicFollower sender = new TopicFollower(
                     settings.topic(),
@@ -109,13 +107,15 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             Gateways gateways,
             @Nullable FigureSource figures,
             Scheduler scheduler,
-            Meters meters) {
+            Meters meters,
+            Host host) {
+        this.host = host;
         ClientTopics mqttTopics = new ClientTopics(gateways.nodes().self(), messages, meters);
         routes.listen(mqttTopics);
         buffers.add(new EventBuffer(mqttTopics, scheduler, meters));
         if (figures != null) {
             FiguresPublisher publisher =
-                    new FiguresPublisher(figures, gateways.nodes(), gateways.peers(), messages, scheduler);
+                    new FiguresPublisher(figures, gateways.nodes(), gateways.peers(), messages, scheduler, host);
             figuresPublisher = publisher;
             routes.listen(publisher);
             gateways.duties().join(FIGURES_DUTY, publisher);
@@ -164,7 +164,7 @@ public final class EventPublisher implements ClientEvents, AutoCloseable {
             ending.add(webhookSender.end());
         }
         try {
-            Stages.all(ending).toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS);
+            host.await(Stages.all(ending), Duration.ofSeconds(CLOSE_SECONDS));
         } catch (TimeoutException | ExecutionException e) {
             LOG.warn("the last events of clients were not published in time", e);
         } catch (InterruptedException e) {

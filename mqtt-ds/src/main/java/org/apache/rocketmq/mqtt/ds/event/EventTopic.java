@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
+import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -17,12 +18,14 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +43,7 @@ final class EventTopic implements EventSink {
     private static final long SEND_MILLIS = 3_000;
     private static final long RETRY_MILLIS = 1_000;
 
+    private final Supplier<String> keys;
     private final String topic;
     private final String gateway;
     private final TopicDirectory topics;
@@ -47,14 +51,21 @@ final class EventTopic implements EventSink {
     private final Scheduler scheduler;
     private final Meters.Counter stored;
     private final Meters.Counter refused;
-    private final LogThrottle log = new LogThrottle(System::nanoTime);
+    private final LogThrottle log;
 
     EventTopic(
-            String topic, String gateway, TopicDirectory topics, SendCalls sender, Scheduler scheduler, Meters meters) {
+            String topic,
+            String gateway,
+            TopicDirectory topics,
+            BrokerCalls calls,
+            Scheduler scheduler,
+            Meters meters) {
+        this.log = new LogThrottle(calls.host()::nanos);
         this.topic = topic;
         this.gateway = gateway;
         this.topics = topics;
-        this.sender = sender;
+        this.sender = calls.sends();
+        this.keys = calls::newKey;
         this.scheduler = scheduler;
         this.stored = meters.counter("mqtt_client_events", "to", "rocketmq");
         this.refused = meters.discard("client_event_refused");
@@ -80,7 +91,7 @@ final class EventTopic implements EventSink {
 
     Message message(String type, String key, byte[] body) {
         Message message = new Message(topic, type, key, body);
-        MessageClientIDSetter.setUniqID(message); // tools of RocketMQ 4.9 read the time of a message from its id
+        MessageAccessor.putProperty(message, MessageProperties.UNIQUE_KEY, keys.get());
         return message;
     }
 

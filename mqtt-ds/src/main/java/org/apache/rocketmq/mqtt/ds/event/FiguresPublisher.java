@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -44,21 +45,26 @@ final class FiguresPublisher implements Duty, RouteListener {
     /** How long new subscribers share the same figures, which limits the work that they cause. */
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
+    private final Host host;
     private final FigureSource source;
     private final Nodes nodes;
     private final Peers peers;
     private final SystemMessages messages;
     private final Scheduler scheduler;
     private final AtomicInteger filters = new AtomicInteger();
-    private final long startNanos = System.nanoTime();
+    private final long startNanos;
     private ClusterFigures figures = new ClusterFigures();
-    private long lastNanos = startNanos;
+    private long lastNanos;
     private volatile BooleanSupplier mayPublish = () -> false;
     private @Nullable RepeatingTask task;
     private @Nullable CompletionStage<Map<String, String>> latest;
     private long latestNanos;
 
-    FiguresPublisher(FigureSource source, Nodes nodes, Peers peers, SystemMessages messages, Scheduler scheduler) {
+    FiguresPublisher(
+            FigureSource source, Nodes nodes, Peers peers, SystemMessages messages, Scheduler scheduler, Host host) {
+        this.host = host;
+        this.startNanos = host.nanos();
+        this.lastNanos = startNanos;
         this.source = source;
         this.nodes = nodes;
         this.peers = peers;
@@ -84,8 +90,8 @@ final class FiguresPublisher implements Duty, RouteListener {
     }
 
     private CompletionStage<Map<String, String>> refreshed() {
-        if (latest == null || System.nanoTime() - latestNanos > FRESH_NANOS) {
-            latestNanos = System.nanoTime();
+        if (latest == null || host.nanos() - latestNanos > FRESH_NANOS) {
+            latestNanos = host.nanos();
             latest = mayPublish.getAsBoolean()
                     ? compute()
                     : askPublisher()
@@ -210,19 +216,19 @@ final class FiguresPublisher implements Duty, RouteListener {
     }
 
     private ClusterFigures.Sample sample(NodeFigures sums, FigureSource.Stored stored) {
-        long uptime = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+        long uptime = Duration.ofNanos(host.nanos() - startNanos).toSeconds();
         return new ClusterFigures.Sample(sums, stored.sessions(), stored.retained(), source.version(), uptime);
     }
 
     private Map<String, String> textsOf(ClusterFigures.Sample sample) {
-        long now = System.nanoTime();
+        long now = host.nanos();
         Duration sinceLast = Duration.ofNanos(now - lastNanos);
         lastNanos = now;
         return figures.texts(sample, sinceLast);
     }
 
     private void publish(Map<String, String> texts) {
-        long now = System.nanoTime();
+        long now = host.nanos();
         texts.forEach((name, text) -> {
             CompletionStage<Void> unused = messages.publish(
                             new TopicName(SystemTopics.FIGURES + name),

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.slf4j.Logger;
@@ -38,7 +40,7 @@ record NodeFigures(Map<String, Long> byMetric) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeFigures.class);
 
     NodeFigures {
-        byMetric = Map.copyOf(byMetric);
+        byMetric = Collections.unmodifiableMap(new TreeMap<>(byMetric));
     }
 
     static NodeFigures read(ToLongFunction<String> metrics) {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
@@ -45,13 +46,14 @@ public final class ReceiptDesk implements Receipts {
     /** Receipts that can wait while RocketMQ does not take them. */
     private static final long MOST_UNPUBLISHED = 1_000_000;
 
+    private final Host host;
     private final Timetable timetable;
     private final Settings settings;
     private final QueueDirectory queues;
     private final BiFunction<TopicName, String, String> ids;
     private final String gateway;
     private final Meters.Counter unwatched;
-    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle log;
 
     /**
      * @param topic RocketMQ topic for receipts
@@ -67,7 +69,10 @@ public final class ReceiptDesk implements Receipts {
             QueueDirectory queues,
             BiFunction<TopicName, String, String> ids,
             String gateway,
-            Meters meters) {
+            Meters meters,
+            Host host) {
+        this.host = host;
+        this.log = LogThrottle.everyTenSeconds(host::nanos);
         this.timetable = timetable;
         this.settings = settings;
         this.queues = queues;
@@ -82,7 +87,7 @@ public final class ReceiptDesk implements Receipts {
             return withoutRefusals().expect(message, reference, key, author);
         }
         Message asking = withRequest(message, reference, key);
-        return addDeadline(asking, System.currentTimeMillis(), Set.of(), author).thenApply(added -> asking);
+        return addDeadline(asking, host.millis(), Set.of(), author).thenApply(added -> asking);
     }
 
     private Message withRequest(Message message, String reference, String key) {
@@ -124,8 +129,7 @@ public final class ReceiptDesk implements Receipts {
             public CompletionStage<Message> expect(
                     Message message, String reference, String key, @Nullable Person author) {
                 Message asking = withRequest(message, reference, key);
-                return expectAccepted(asking, System.currentTimeMillis(), Set.of(), author)
-                        .thenApply(added -> asking);
+                return expectAccepted(asking, host.millis(), Set.of(), author).thenApply(added -> asking);
             }
 
             @Override
@@ -143,7 +147,7 @@ public final class ReceiptDesk implements Receipts {
 
     private CompletionStage<Void> addDeadline(
             Message asking, long sentAtMillis, boolean lacksReceiver, @Nullable Person author) {
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         long expiresAt = asking.properties().expiresAtMillis();
         Outcome outcome = lacksReceiver ? Outcome.NO_RECEIVER : expiresAt == 0 ? Outcome.TIMEOUT : Outcome.EXPIRED;
         long deadline = expiresAt == 0
@@ -178,7 +182,7 @@ public final class ReceiptDesk implements Receipts {
     @Override
     public CompletionStage<Void> report(ClientId client, Message message, Outcome outcome) {
         ReceiptRequest request = Objects.requireNonNull(message.properties().receipt());
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         Entry receipt = new Entry(
                 ReceiptJson.idOf(request, client, outcome),
                 "",

@@ -42,8 +42,7 @@ public final class ReceiptPublisher implements TimetableWorker.Work {
             Meters meters) {
         this.topic = topic;
         this.cluster = stores.cluster();
-        this.events =
-                new EventTopic(topic, gateway, stores.topics(), cluster.calls().sends(), scheduler, meters);
+        this.events = new EventTopic(topic, gateway, stores.topics(), cluster.calls(), scheduler, meters);
         this.subscribers = new SystemMessages(routes, stores.queues());
     }
 

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.rocketmq.common.message.MessageAccessor;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -37,6 +36,9 @@ public final class MessageCodec {
     private static final int UNIQUE_KEY_LENGTH = 32;
 
     private static final byte[] EMPTY_BODY = {0}; // RocketMQ does not accept an empty body
+
+    /** The unique key of a message that no broker gets. */
+    public static final String NOT_STORED = "0";
 
     private MessageCodec() {}
 
@@ -82,19 +84,11 @@ public final class MessageCodec {
             MessageAccessor.setProperties(stored, properties);
             return stored;
         }
-
-        /** The same content as a new RocketMQ message with its own unique key. */
-        public Encoded copy() {
-            Map<String, String> copied = new LinkedHashMap<>(properties);
-            GatewayMark.put(copied, MessageClientIDSetter.createUniqID());
-            copied.remove(MessageProperties.DISPATCH_LIST);
-            return new Encoded(copied, body);
-        }
     }
 
-    public static Encoded encode(Message message) {
+    public static Encoded encode(Message message, String uniqueKey) {
         Map<String, String> properties = new LinkedHashMap<>();
-        GatewayMark.put(properties, MessageClientIDSetter.createUniqID());
+        GatewayMark.put(properties, uniqueKey);
         properties.put("WAIT", "true");
         if (message.publisher() != null) {
             properties.put(MessageProperties.TAGS, MessageProperties.DEVICE_TAG);

@@ -32,7 +32,7 @@ final class BrokerQuestion {
         if (!broker.hasMaster()) {
             return CompletableFuture.failedStage(noAnswer(broker, null));
         }
-        long askedAtNanos = System.nanoTime();
+        long askedAtNanos = cluster.host().nanos();
         LongSupplier end = () -> cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
         return cluster.commitLogs()
                 .refreshMark(broker)

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,7 +93,8 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         this.cluster = cluster;
         this.takesMessages = takesMessages;
         PeerOutbox.SentNotices sent = new PeerOutbox.SentNotices(meters);
-        this.newOutbox = node -> new PeerOutbox(node, peers, store, scheduler, sent);
+        this.newOutbox = node -> new PeerOutbox(
+                node, peers, store, scheduler, sent, cluster.host().random());
         this.futureGenerations = new FutureGenerationNotices(
                 cluster.commitLogs()::adopt, (notice, broker) -> announce(notice.withoutMessage(), broker, 0));
         this.invalid = meters.discard("peer_events_not_understood");
@@ -124,7 +126,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
         livingPeers = nodes.living().stream()
                 .map(Node::name)
                 .filter(name -> !name.equals(nodes.self()))
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.toCollection(LinkedHashSet::new));
         outboxes.entrySet().removeIf(entry -> {
             boolean isDead = !livingPeers.contains(entry.getKey());
             if (isDead) {
@@ -148,7 +150,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
                     ? new ArrivalNotice(queue, broker.name(), position, content.message(), content.part())
                     : notice;
             // Before the routes are read: a peer that subscribes in between is notified twice, never not at all.
-            recent.add(notice, System.nanoTime());
+            recent.add(notice, cluster.host().nanos());
             if (!livingPeers.isEmpty()) {
                 interested.of(queue, node -> send(node, sent));
             }
@@ -189,7 +191,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
             Set<String> readers = new HashSet<>();
             interested.of(queue, readers::add);
             if (!Collections.disjoint(readers, unreachable)) {
-                recent.of(queue, System.nanoTime()).stream()
+                recent.of(queue, cluster.host().nanos()).stream()
                         .filter(notice -> notice.position() != UNKNOWN)
                         .forEach(notice -> messages.add(new EarlierMessage(queue, notice.broker(), notice.position())));
             }
@@ -238,7 +240,7 @@ public final class ArrivalExchange implements ArrivalListener, RouteListener {
     }
 
     private void sendRecent(QueueName queue, String node) {
-        long now = System.nanoTime();
+        long now = cluster.host().nanos();
         recent.of(queue, now).forEach(notice -> send(node, notice));
         ArrivalNotice forgotten = recent.forgotten(now);
         if (forgotten != null) {

@@ -78,7 +78,7 @@ record MessageNotices(long stream, List<ArrivalNotice> notices) {
     }
 
     private static void write(DataOutputStream out, Message message) throws IOException {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageCodec.NOT_STORED);
         block(out, Payload.ofUtf8(MessageDecoder.messageProperties2String(encoded.properties())));
         block(out, encoded.body());
     }

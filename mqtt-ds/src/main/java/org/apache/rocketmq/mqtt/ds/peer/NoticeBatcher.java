@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class NoticeBatcher {
     private final Consumer<ArrivalNotice> fallback;
     private final Map<ArrivalNotice.Key, ArrivalNotice> waiting = new LinkedHashMap<>();
     private long waitingBytes;
-    private long stream = ThreadLocalRandom.current().nextLong();
+    private long stream;
     /** In the order of their numbers. */
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>(2);
 
@@ -44,7 +43,9 @@ final class NoticeBatcher {
     private boolean closed;
 
     /** @param fallback takes the notices of failed requests, and those above the limit */
-    NoticeBatcher(Function<MessageNotices, CompletionStage<?>> request, Consumer<ArrivalNotice> fallback) {
+    NoticeBatcher(
+            Function<MessageNotices, CompletionStage<?>> request, Consumer<ArrivalNotice> fallback, long firstStream) {
+        this.stream = firstStream;
         this.request = request;
         this.fallback = fallback;
     }

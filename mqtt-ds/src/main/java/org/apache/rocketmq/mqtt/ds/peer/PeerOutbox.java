@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Peers;
@@ -62,17 +63,21 @@ final class PeerOutbox {
             Peers peers,
             BiFunction<String, Payload, CompletionStage<Void>> store,
             Scheduler scheduler,
-            SentNotices sent) {
+            SentNotices sent,
+            RandomGenerator random) {
         this.node = node;
         this.peers = peers;
         this.store = store;
         this.scheduler = scheduler;
         this.sent = sent;
-        this.topic = new NoticeBatcher(batch -> store(batch.notices()), lost -> {
-            sent.dropped().increment();
-            hasDropped.set(true);
-        });
-        this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughQueue);
+        this.topic = new NoticeBatcher(
+                batch -> store(batch.notices()),
+                lost -> {
+                    sent.dropped().increment();
+                    hasDropped.set(true);
+                },
+                random.nextLong());
+        this.link = new NoticeBatcher(this::sendOverLink, this::sendThroughQueue, random.nextLong());
         linked();
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Skipped;
 import org.apache.rocketmq.mqtt.common.model.Unwanted;
 import org.apache.rocketmq.mqtt.common.port.SharedQueue.Slice;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads a light queue for slow consumers, which are behind the shared reader's window. Fails while offsets change their
  * meaning, because the broker lost messages; the consumer then tries again. Thread-safe.
  */
-record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGeneration) {
+record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGeneration, Host host) {
 
     /** The offset of the first message at or after a log position; fails with RETRY if the log generation changed. */
     CompletionStage<Long> locate(@Nullable Start start, long position) {
@@ -29,11 +30,11 @@ record CatchUpReader(QueueReader reader, LmqMeters meters, Runnable onNewGenerat
     /** Reads from an offset on; fails with category RETRY if the log generation changed. */
     CompletionStage<Slice> fetch(@Nullable Start start, long offset, int max) {
         meters.catchUpPulls.increment();
-        long startNanos = System.nanoTime();
+        long startNanos = host.nanos();
         return inOneGeneration(
                         start, () -> reader.queue().broker().backlogReads().run(() -> reader.read(offset, max, 0)))
                 .thenApply(result -> {
-                    meters.catchUpLatency.recordNanos(System.nanoTime() - startNanos);
+                    meters.catchUpLatency.recordNanos(host.nanos() - startNanos);
                     if (!result.messages().isEmpty()) {
                         return new Slice(
                                 result.messages(),

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -26,7 +27,7 @@ final class EarlyArrivals {
         protected boolean removeEldestEntry(Map.Entry<QueueName, Map<Broker, Long>> eldest) {
             if (size() > MOST) {
                 eldest.getValue().forEach((broker, position) -> forgotten.merge(broker, position, Math::max));
-                forgottenAtNanos = System.nanoTime();
+                forgottenAtNanos = nanoClock.getAsLong();
             }
             return size() > MOST;
         }
@@ -35,7 +36,12 @@ final class EarlyArrivals {
     /** The highest log position at each broker that had to give way. */
     private final Map<Broker, Long> forgotten = new HashMap<>();
 
+    private final LongSupplier nanoClock;
     private long forgottenAtNanos;
+
+    EarlyArrivals(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
 
     synchronized void add(QueueName queue, Broker broker, long position) {
         if (position != ArrivalListener.UNKNOWN) {

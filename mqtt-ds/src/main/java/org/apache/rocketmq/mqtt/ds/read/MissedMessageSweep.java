@@ -82,7 +82,7 @@ public final class MissedMessageSweep implements AutoCloseable {
 
     /** Notices from just before recent subscriptions may be lost. Any thread. */
     public void checkNewSubscriptions() {
-        plan.checkNewSubscriptions(System.nanoTime());
+        plan.checkNewSubscriptions(cluster.host().nanos());
     }
 
     /** A node that died may not have announced its last messages. */
@@ -90,7 +90,7 @@ public final class MissedMessageSweep implements AutoCloseable {
         boolean isAnyGone = !living.containsAll(knownNodes);
         knownNodes = List.copyOf(living);
         if (isAnyGone) {
-            wills.onGatewayDeath(System.nanoTime(), running);
+            wills.onGatewayDeath(cluster.host().nanos(), running);
             checkAll();
         }
     }
@@ -115,7 +115,8 @@ public final class MissedMessageSweep implements AutoCloseable {
     private void startRegularRound() {
         queues.closeIdleReaders();
         if (!running) {
-            List<Check> round = plan.takeRegular(cluster.brokers(), System.nanoTime());
+            List<Check> round =
+                    plan.takeRegular(cluster.brokers(), cluster.host().nanos());
             requestsPerStep = Math.max(MIN_REQUESTS, Math.min(MAX_REQUESTS, round.size() / REGULAR_STEPS));
             run(round.iterator());
         }
@@ -135,7 +136,7 @@ public final class MissedMessageSweep implements AutoCloseable {
     }
 
     private void resume(Iterator<Check> round) {
-        if (round.hasNext() && wills.mustChecksWait(System.nanoTime())) {
+        if (round.hasNext() && wills.mustChecksWait(cluster.host().nanos())) {
             scheduler.after(PAUSE_FOR_WILLS_MILLIS, () -> resume(round));
         } else {
             run(round);
@@ -159,7 +160,7 @@ public final class MissedMessageSweep implements AutoCloseable {
                     }
                 })
                 .exceptionally(fault -> {
-                    plan.failed(check, System.nanoTime());
+                    plan.failed(check, cluster.host().nanos());
                     LOG.debug("queue={} broker={} check failed: {}", queue.name(), check.broker(), fault.toString());
                     return null;
                 });

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -108,9 +107,9 @@ record OffsetFillers(BrokerCalls calls, String topic, Meters.Counter stored, Met
         });
     }
 
-    private static Map<String, String> properties(String queue) {
+    private Map<String, String> properties(String queue) {
         Map<String, String> properties = new LinkedHashMap<>();
-        properties.put(MessageProperties.UNIQUE_KEY, MessageClientIDSetter.createUniqID());
+        properties.put(MessageProperties.UNIQUE_KEY, calls.newKey());
         properties.put(MessageProperties.GATEWAY, "1");
         properties.put(MessageProperties.TOPIC, Reference.NO_TOPIC);
         properties.put(MessageProperties.DISPATCH_LIST, queue);

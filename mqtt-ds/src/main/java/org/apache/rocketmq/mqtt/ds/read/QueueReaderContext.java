@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
@@ -16,4 +17,5 @@ record QueueReaderContext(
         LmqMeters meters,
         Function<Broker, CompletionStage<?>> refresh,
         OtherQueues otherQueues,
-        SharedEntries sharedEntries) {}
+        SharedEntries sharedEntries,
+        Host host) {}

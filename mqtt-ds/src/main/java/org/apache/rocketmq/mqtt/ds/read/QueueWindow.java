@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.read;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -31,7 +32,7 @@ final class QueueWindow {
     private final MemoryBudget.Entry cached;
     private volatile MessageWindow messages = MessageWindow.emptyAt(0);
     private volatile @Nullable Start start; // null until the first offset is found
-    private final UnreadMessages unread = new UnreadMessages();
+    private final UnreadMessages unread;
     private long weight;
     private long announcedWeight;
     private boolean closed;
@@ -54,6 +55,7 @@ final class QueueWindow {
     record Start(long offset, long position, long logGeneration) {}
 
     QueueWindow(Memory memory) {
+        this.unread = new UnreadMessages(memory.clock);
         this.memory = memory;
         this.cached = memory.budget.newEntry(this::clear); // subscribers then fetch for themselves
     }
@@ -250,9 +252,11 @@ final class QueueWindow {
         private static final long SMALL_WINDOW = 64 << 10;
 
         final MemoryBudget budget;
+        private final InstantSource clock;
         private final AtomicLong used = new AtomicLong();
 
-        Memory(MemoryBudget budget) {
+        Memory(MemoryBudget budget, InstantSource clock) {
+            this.clock = clock;
             this.budget = budget;
         }
 

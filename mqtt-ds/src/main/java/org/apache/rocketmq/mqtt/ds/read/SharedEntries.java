@@ -26,6 +26,7 @@ import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
+import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,17 +56,20 @@ final class SharedEntries {
     private final BrokerCalls calls;
     private final OtherQueues otherQueues;
     private final Map<Place, CompletableFuture<Optional<MessageExt>>> pulling = new ConcurrentHashMap<>();
-    private final Cache<Place, MessageExt> pulled = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(MOST_BYTES)
-            .<Place, MessageExt>weigher((place, entry) -> entry.getStoreSize() + bodyBytes(entry) + BYTES_OF_OBJECTS)
-            .expireAfterWrite(Duration.ofSeconds(10))
-            .softValues() // the cache expires only while it is used
-            .build();
+    private final Cache<Place, MessageExt> pulled;
 
     private record Place(Broker broker, long logGeneration, long position) {}
 
     SharedEntries(BrokerCalls calls, OtherQueues otherQueues) {
+        this.pulled = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .ticker(new HostTicker(calls.host()))
+                .maximumWeight(MOST_BYTES)
+                .<Place, MessageExt>weigher(
+                        (place, entry) -> entry.getStoreSize() + bodyBytes(entry) + BYTES_OF_OBJECTS)
+                .expireAfterWrite(Duration.ofSeconds(10))
+                .softValues() // the cache expires only while it is used
+                .build();
         this.calls = calls;
         this.otherQueues = otherQueues;
     }

@@ -106,7 +106,7 @@ final class SharedQueueReader implements SharedQueue {
         this.earliest = earliest;
         this.context = context;
         this.window = new QueueWindow(context.memory());
-        this.catchUp = new CatchUpReader(reader, context.meters(), this::onCommitLogLoss);
+        this.catchUp = new CatchUpReader(reader, context.meters(), this::onCommitLogLoss, context.host());
     }
 
     @Override
@@ -185,7 +185,7 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void readIfIdle(long arrival, boolean urgent) {
-        switch (monitor.arrived(arrival, urgent, System.nanoTime())) {
+        switch (monitor.arrived(arrival, urgent, context.host().nanos())) {
             case PULL -> step();
             case PAUSE -> stepAfterPause(1);
             case NOTHING -> planOverdueCheck();
@@ -202,7 +202,7 @@ final class SharedQueueReader implements SharedQueue {
                 && !closed
                 && reader.queue().broker().queuePulls().hasWaiting()) {
             stepAfterPause(pauses + 1);
-        } else if (monitor.endPause(System.nanoTime())) {
+        } else if (monitor.endPause(context.host().nanos())) {
             if (rests && monitor.isQuiet()) {
                 stopOrContinue();
             } else {
@@ -259,7 +259,7 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void planOverdueCheck() {
-        long inMillis = monitor.planCheck(System.nanoTime());
+        long inMillis = monitor.planCheck(context.host().nanos());
         if (inMillis >= 0) {
             EventLoops.after(inMillis, this::replaceOverduePull, loop, context.scheduler());
         }
@@ -269,7 +269,7 @@ final class SharedQueueReader implements SharedQueue {
         if (closed) {
             return;
         }
-        if (monitor.replaceOverdue(System.nanoTime())) {
+        if (monitor.replaceOverdue(context.host().nanos())) {
             context.meters().pullsReplaced.increment();
             LOG.debug("queue={} broker={} offset={} replaces an overdue pull", name(), broker(), window.end());
             pull();
@@ -343,7 +343,7 @@ final class SharedQueueReader implements SharedQueue {
             pullNow();
             return;
         }
-        long askedAt = System.nanoTime();
+        long askedAt = context.host().nanos();
         reader.queue()
                 .broker()
                 .queuePulls()
@@ -352,7 +352,7 @@ final class SharedQueueReader implements SharedQueue {
                         step();
                         return CompletableFuture.completedStage(null);
                     }
-                    long now = System.nanoTime();
+                    long now = context.host().nanos();
                     monitor.waited(now - askedAt, now);
                     CompletableFuture<Void> answered = pullNow().answered;
                     EventLoops.after(LONGEST_TURN_MILLIS, () -> answered.complete(null), loop, context.scheduler());
@@ -539,7 +539,9 @@ final class SharedQueueReader implements SharedQueue {
     }
 
     private void append(List<StoredMessage> messages, boolean isAtEnd) {
-        long waited = monitor.readTo(messages.get(messages.size() - 1).commitLogOffset(), System.nanoTime());
+        long waited = monitor.readTo(
+                messages.get(messages.size() - 1).commitLogOffset(),
+                context.host().nanos());
         if (waited >= 0) {
             context.meters().arrivalToRead.recordNanos(waited);
         }
@@ -618,7 +620,7 @@ final class SharedQueueReader implements SharedQueue {
                     broker(),
                     window.end());
             window.forgetAnnounced();
-            queue.checks.add(CHECKS_FOR_LATE_MESSAGE, System.nanoTime());
+            queue.checks.add(CHECKS_FOR_LATE_MESSAGE, context.host().nanos());
             queue.signalNothingNew();
         }
         emptyPulls = 0;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ final class SubscribedQueue {
     private volatile List<Search> searches = List.of();
 
     private boolean closed; // guarded by this
+    private int added; // guarded by this
 
     final DueChecks checks = new DueChecks();
 
@@ -62,6 +64,7 @@ final class SubscribedQueue {
     /** @return false if the queue is closed; the caller must then create another one */
     synchronized boolean add(Subscriber subscriber) {
         if (!closed) {
+            subscriber.number = added++;
             subscribers.add(subscriber);
             readers.values().forEach(reader -> reader.signalIfStarted(subscriber));
         }
@@ -112,7 +115,7 @@ final class SubscribedQueue {
             }
             Map<Broker, SharedQueueReader> rest = new HashMap<>(readers);
             rest.remove(broker);
-            readers = Map.copyOf(rest);
+            readers = snapshot(rest);
             isIdle = reader.closeAfter(IDLE_SWEEPS);
             arrivals.add(name, broker, reader.latestArrival());
         }
@@ -261,9 +264,14 @@ final class SubscribedQueue {
         if (!subscribers.isEmpty() && !readers.containsKey(broker)) {
             Map<Broker, SharedQueueReader> all = new HashMap<>(readers);
             all.put(broker, factory.create(this, broker, earliestStart(broker, arrival)));
-            readers = Map.copyOf(all);
+            readers = snapshot(all);
         }
         return readers.get(broker);
+    }
+
+    /** Small for one broker, and in an order that is the same in each process. */
+    private static Map<Broker, SharedQueueReader> snapshot(Map<Broker, SharedQueueReader> readers) {
+        return readers.size() > 1 ? Collections.unmodifiableMap(readers) : Map.copyOf(readers);
     }
 
     private long earliestStart(Broker broker, long arrival) {
@@ -335,6 +343,7 @@ final class SubscribedQueue {
         private final QueueListener listener;
         private final Executor executor;
         private final Set<SharedQueue> pending = ConcurrentHashMap.newKeySet(2);
+        private int number; // set before its queue has it
 
         /** @param resumed whether messages stored before the subscriber came are new to it, too */
         Subscriber(StartPoint from, boolean resumed, QueueListener listener, Executor executor) {
@@ -342,6 +351,17 @@ final class SubscribedQueue {
             this.isResumed = resumed;
             this.listener = listener;
             this.executor = executor;
+        }
+
+        /** Subscribers are signalled in an order that does not depend on their addresses. */
+        @Override
+        public int hashCode() {
+            return number;
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return this == other;
         }
 
         void signal(SharedQueueReader queue) {

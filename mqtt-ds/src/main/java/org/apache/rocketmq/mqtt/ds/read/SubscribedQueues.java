@@ -50,12 +50,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     private final OffsetFillers fillers;
     private final RecentBursts bursts;
     private final Map<QueueName, SubscribedQueue> queues = new ConcurrentHashMap<>();
-    private final EarlyArrivals earlyArrivals = new EarlyArrivals();
+    private final EarlyArrivals earlyArrivals;
     private final StartingSubscriptions starting;
     private final StartPointRequests startRequests;
 
     /** A broker with RocksDB keeps each queue in its heap that it was asked for. A fleet must not cause that. */
-    private final Allowance endRequests = new Allowance(END_REQUESTS_PER_MINUTE, System.nanoTime());
+    private final Allowance endRequests;
 
     private final Map<Source, Meters.Counter> arrivals = new EnumMap<>(Source.class);
     private final LongAdder fromOthers = new LongAdder();
@@ -69,17 +69,20 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
             Function<TopicFilter, CompletionStage<Void>> readBackendTopics,
             Scheduler scheduler,
             Meters meters) {
+        this.earlyArrivals = new EarlyArrivals(cluster.host()::nanos);
+        this.endRequests = new Allowance(END_REQUESTS_PER_MINUTE, cluster.host().nanos());
         this.cluster = cluster;
         this.starting = new StartingSubscriptions(scheduler::after);
         this.startRequests =
-                new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, System::nanoTime);
+                new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, cluster.host()::nanos);
         this.bursts = bursts;
         this.readBackendTopics = readBackendTopics;
         this.buckets = buckets;
         LmqMeters lmqMeters = new LmqMeters(meters);
         this.fillers = new OffsetFillers(
                 cluster.calls(), settings.dispatchTopic(), meters.counter("mqtt_queue_fillers"), lmqMeters.displaced);
-        QueueWindow.Memory memory = new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters));
+        QueueWindow.Memory memory =
+                new QueueWindow.Memory(MemoryBudget.ofGateway(settings.windowMemory(), meters), cluster.host());
         this.context = new QueueReaderContext(
                 scheduler,
                 cluster.eventLoops(),
@@ -88,7 +91,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 lmqMeters,
                 cluster.commitLogs()::refreshMark,
                 this::expect,
-                new SharedEntries(cluster.calls(), this::expect));
+                new SharedEntries(cluster.calls(), this::expect),
+                cluster.host());
         for (Source source : Source.values()) {
             arrivals.put(
                     source,
@@ -218,7 +222,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         earlyArrivals
                 .since(name, subscriber.from)
                 .forEach((broker, position) -> joined.onArrival(broker, position, null));
-        long now = System.nanoTime();
+        long now = cluster.host().nanos();
         joined.checks.subscribed(now);
         if (earlyArrivals.mayHaveForgotten(subscriber.from, now)) {
             joined.checks.add(1, now);
@@ -252,7 +256,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
                 if (searched != null) {
                     return searched;
                 }
-                return endRequests.tryTake(System.nanoTime())
+                return endRequests.tryTake(cluster.host().nanos())
                         ? ask(name, broker -> reader(joined.name(), broker).endOffset())
                         : CompletableFuture.completedStage(-1L);
             }

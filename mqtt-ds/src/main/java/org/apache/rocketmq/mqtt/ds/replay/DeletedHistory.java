@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -27,11 +28,16 @@ final class DeletedHistory {
     private final Function<Broker, CompletionStage<Long>> logStart;
     private final BiConsumer<Long, Runnable> after;
     private final Meters.Counter gaps;
-    private final LogThrottle log = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle log;
     private final Map<Broker, CompletionStage<Long>> planned = new HashMap<>();
 
     /** @param after runs a task on the replay thread after some milliseconds */
-    DeletedHistory(Function<Broker, CompletionStage<Long>> logStart, BiConsumer<Long, Runnable> after, Meters meters) {
+    DeletedHistory(
+            Function<Broker, CompletionStage<Long>> logStart,
+            BiConsumer<Long, Runnable> after,
+            Meters meters,
+            LongSupplier nanoClock) {
+        this.log = LogThrottle.everyTenSeconds(nanoClock);
         this.logStart = logStart;
         this.after = after;
         this.gaps = meters.counter("mqtt_replay_gaps");

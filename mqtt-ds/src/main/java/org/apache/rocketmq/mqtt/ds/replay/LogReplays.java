@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -27,7 +27,6 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -35,20 +34,17 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The replays of this gateway. Owns the thread {@code mqtt-replay}, which runs only while it has work. Any thread. */
 public final class LogReplays implements Replays, AutoCloseable {
-    private static final long IDLE_SECONDS = 30;
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplays.class);
 
-    /** Each replay has a bounded number of tasks. Those that come after the end are not needed. */
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1,
-            1,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            DaemonThreads.named("mqtt-replay"),
-            new ThreadPoolExecutor.DiscardPolicy());
+    /** Each replay has a bounded number of tasks. */
+    private final ExecutorService pool;
+
+    private final Executor thread = this::execute;
 
     private final ReplayContext context;
     private final boolean hasPrivateP2p;
@@ -74,7 +70,7 @@ public final class LogReplays implements Replays, AutoCloseable {
             LongSupplier liveMessages,
             Scheduler scheduler,
             Meters meters) {
-        thread.allowCoreThreadTimeOut(true);
+        this.pool = cluster.host().newPool("mqtt-replay", 1, Integer.MAX_VALUE);
         this.context = new ReplayContext(cluster, parents, settings, memory, liveMessages, thread, scheduler, meters);
         this.hasPrivateP2p = hasPrivateP2p;
         this.allSupport = allSupport;
@@ -88,7 +84,8 @@ public final class LogReplays implements Replays, AutoCloseable {
             return CompletableFuture.failedStage(
                     new GatewayException(Category.REFUSED, "replays are " + Feature.NOT_YET));
         }
-        ReplayPosition wanted = ReplayPosition.parse(from, System.currentTimeMillis());
+        ReplayPosition wanted =
+                ReplayPosition.parse(from, context.cluster.host().millis());
         String parent = context.parents.of(topics.firstLevel());
         return context.cluster.openTopics().queues(parent).thenCompose(queues -> {
             if (context.cluster.routes().isCompacted(parent)) { // its pulls show no positions in the commit log
@@ -107,11 +104,14 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     /** The clocks of brokers may differ from that of the gateway. */
     private CompletionStage<ReplayPosition> withLogEnds(ReplayPosition now) {
-        return context.cluster.commitLogs().currentMarks(System.nanoTime()).thenApply(ends -> {
-            Map<String, Long> known = new HashMap<>(ends.marks());
-            known.values().removeIf(mark -> mark == StartPoint.UNKNOWN);
-            return new ReplayPosition(new StartPoint(known), now.sinceMillis());
-        });
+        return context.cluster
+                .commitLogs()
+                .currentMarks(context.cluster.host().nanos())
+                .thenApply(ends -> {
+                    Map<String, Long> known = new HashMap<>(ends.marks());
+                    known.values().removeIf(mark -> mark == StartPoint.UNKNOWN);
+                    return new ReplayPosition(new StartPoint(known), now.sinceMillis());
+                });
     }
 
     @Override
@@ -180,6 +180,14 @@ public final class LogReplays implements Replays, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        pool.shutdownNow();
+    }
+
+    private void execute(Runnable task) {
+        try {
+            pool.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("replays are closed, task not run", e);
+        }
     }
 }

@@ -91,7 +91,7 @@ final class MergedScan {
     }
 
     private void settle() {
-        long now = System.nanoTime();
+        long now = context.cluster.host().nanos();
         if (broker.fillsQueuesInOrder()) {
             settled = horizon;
         } else if (now - settlingSinceNanos >= SETTLE_NANOS) {

@@ -50,8 +50,9 @@ final class ReplayContext {
         this.parents = parents;
         this.thread = thread;
         this.scheduler = scheduler;
-        this.pace = new ReplayPace(settings, liveMessages, System.nanoTime());
-        this.deleted = new DeletedHistory(cluster.calls().admin()::logStart, this::after, meters);
+        this.pace = new ReplayPace(settings, liveMessages, cluster.host().nanos());
+        this.deleted =
+                new DeletedHistory(cluster.calls().admin()::logStart, this::after, meters, cluster.host()::nanos);
         this.memory = memory;
         this.examined = meters.counter("mqtt_replay_examined");
     }
@@ -68,7 +69,7 @@ final class ReplayContext {
     CompletionStage<Integer> inTurn(Broker broker, Supplier<CompletionStage<Integer>> step) {
         return turns.computeIfAbsent(broker, first -> new RequestQueue(READERS_OF_BROKER))
                 .run(() -> pause().thenCompose(over -> {
-                    long begin = System.nanoTime();
+                    long begin = cluster.host().nanos();
                     return step.get().thenApply(messages -> {
                         pace.examined(messages, begin);
                         return messages;
@@ -77,7 +78,7 @@ final class ReplayContext {
     }
 
     private CompletionStage<Void> pause() {
-        long nanos = pace.waitNanos(System.nanoTime());
+        long nanos = pace.waitNanos(cluster.host().nanos());
         if (nanos == 0) {
             return CompletableFuture.completedStage(null);
         }

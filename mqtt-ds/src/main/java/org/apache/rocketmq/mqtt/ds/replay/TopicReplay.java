@@ -40,7 +40,7 @@ final class TopicReplay {
     private final Map<Broker, BrokerReplay> brokers = new LinkedHashMap<>();
     private @Nullable CompletableFuture<Page> wanted;
     private StartPoint reported;
-    private long reportedAtNanos = System.nanoTime();
+    private long reportedAtNanos;
     private long messages;
     private long storedAtMillis;
     private boolean isClosed;
@@ -52,6 +52,7 @@ final class TopicReplay {
             ClientId reader,
             Predicate<TopicName> isWanted,
             ReplayPosition from) {
+        this.reportedAtNanos = context.cluster.host().nanos();
         this.context = context;
         this.history = history;
         this.topics = topics;
@@ -79,14 +80,16 @@ final class TopicReplay {
         CompletableFuture<Page> page = wanted;
         List<Entry> entries = page == null || isClosed ? List.of() : take();
         brokers.values().forEach(BrokerReplay::rest);
-        if (page == null || isClosed || (entries.isEmpty() && System.nanoTime() - reportedAtNanos < PROGRESS_NANOS)) {
+        if (page == null
+                || isClosed
+                || (entries.isEmpty() && context.cluster.host().nanos() - reportedAtNanos < PROGRESS_NANOS)) {
             return;
         }
         StartPoint reached = reached();
         if (!entries.isEmpty() || !reached.equals(reported)) {
             wanted = null;
             reported = reached;
-            reportedAtNanos = System.nanoTime();
+            reportedAtNanos = context.cluster.host().nanos();
             page.complete(new Page(entries, reached));
         }
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -80,7 +79,9 @@ final class BurstWriter {
 
     /** Finishes all publications. Fails if the client will send one of them again. */
     CompletionStage<Void> store(List<Publication> burst) {
-        String id = senders.settings().dispatchTopic() + '.' + MessageClientIDSetter.createUniqID();
+        String id = senders.settings().dispatchTopic()
+                + '.'
+                + senders.cluster().calls().newKey();
         Map<OrderedSender.Key, List<Outgoing>> bySender = new LinkedHashMap<>();
         CompletableFuture<?>[] originals = new CompletableFuture<?>[burst.size()];
         for (int i = 0; i < originals.length; i++) {
@@ -153,7 +154,7 @@ final class BurstWriter {
         }
         // A subscriber has no order across brokers, so the messages at other brokers need not come in between.
         List<Unlisted> ofBroker = all.subList(first, all.size()).stream()
-                .filter(each -> each.stored().broker() == broker)
+                .filter(each -> each.stored().broker().equals(broker))
                 .takeWhile(Unlisted::canBeReferenced)
                 .toList();
         return refer(id, broker, ofBroker).thenCompose(done -> addFrom(first, all, id, served));

@@ -85,7 +85,7 @@ final class DuplicateCheck {
             TopicQueues queues, Map<Broker, Optional<QueueAddress>> brokers, String topic, int hash, String key) {
         checks.increment();
         running.incrementAndGet();
-        long start = System.nanoTime();
+        long start = calls.host().nanos();
         List<CompletionStage<Optional<Stored>>> results = new ArrayList<>();
         brokers.forEach((broker, known) -> {
             QueueAddress queue = known.orElseGet(() -> queues.usedAt(broker, hash));
@@ -94,7 +94,10 @@ final class DuplicateCheck {
         return anyOf(results).whenComplete((stored, fault) -> {
             running.decrementAndGet();
             LOG.debug(
-                    "topic={} key={} duplicate check took {} ms", topic, key, (System.nanoTime() - start) / 1_000_000);
+                    "topic={} key={} duplicate check took {} ms",
+                    topic,
+                    key,
+                    (calls.host().nanos() - start) / 1_000_000);
             if (fault == null && stored.isPresent()) {
                 found.increment();
             }
@@ -153,7 +156,7 @@ final class DuplicateCheck {
 
     private CompletionStage<Optional<Long>> findWhenIndexed(
             Broker broker, String topic, @Nullable QueueAddress queue, String key) {
-        long since = System.nanoTime();
+        long since = calls.host().nanos();
         // Without the pause, the broker's answer could not tell earlier sends from new ones.
         return afterPause(since, () -> awaitIndexed(broker, topic, since, -1))
                 .thenCompose(progress -> calls.keys()
@@ -215,7 +218,7 @@ final class DuplicateCheck {
             if (stored >= 0 && ConfirmedEnds.indexedTo(now, confirmed) >= stored) {
                 return CompletableFuture.completedStage(now);
             }
-            if (System.nanoTime() - since > TIMEOUT_NANOS) {
+            if (calls.host().nanos() - since > TIMEOUT_NANOS) {
                 throw new GatewayException(Category.RETRY, broker + " is busy: it has not indexed all stored messages");
             }
             return afterPause(since, () -> awaitIndexed(broker, topic, since, stored));
@@ -224,7 +227,7 @@ final class DuplicateCheck {
 
     /** The pause is as long as the wait so far, so that a busy broker gets fewer requests. */
     private <T> CompletionStage<T> afterPause(long since, Supplier<CompletionStage<T>> request) {
-        long waitedMillis = (System.nanoTime() - since) / 1_000_000;
+        long waitedMillis = (calls.host().nanos() - since) / 1_000_000;
         CompletableFuture<Supplier<CompletionStage<T>>> pause = new CompletableFuture<>();
         scheduler.after(
                 Math.max(FIRST_PAUSE_MILLIS, Math.min(waitedMillis, LONGEST_PAUSE_MILLIS)),

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.RouteCheck;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -53,6 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LmqMessageStore implements MessageStore {
 
+    private final Host host;
     private final SendSettings settings;
     private final ParentTopics parents;
     private final QueueDirectory queues;
@@ -83,6 +85,7 @@ public final class LmqMessageStore implements MessageStore {
             ArrivalListener arrivals,
             Tracer tracer,
             Meters meters) {
+        this.host = cluster.host();
         this.settings = settings;
         this.parents = directories.parents();
         this.queues = directories.queues();
@@ -104,11 +107,10 @@ public final class LmqMessageStore implements MessageStore {
                 pauses,
                 settings.sendTimeout().toMillis(),
                 directories.placement(),
-                new PropertyRules(
-                        directories.topics()::isCompacted, cluster.calls()::queueExists, System::nanoTime, meters),
-                new SendResultLog(meters, System::nanoTime),
+                new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
+                new SendResultLog(meters, host::nanos),
                 replication);
-        this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(System::nanoTime));
+        this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(host::nanos));
         this.bursts = new BurstWriter(senders, directories.bursts(), meters);
         this.shared = new SharedBursts(senders, bursts, meters);
         this.wills = new WillBursts(senders, bursts);
@@ -177,13 +179,13 @@ public final class LmqMessageStore implements MessageStore {
             return answer(message, deduplication == null ? () -> true : deduplication.permit());
         }
         appended.increment();
-        long start = System.nanoTime();
+        long start = host.nanos();
         CompletionStage<Void> stored = routeCheck.passes(message)
                 ? storeRouted(route(message, deduplication, history))
                 : storeAfterRoutes(message, deduplication, history);
         return stored.whenComplete((done, fault) -> {
             if (fault == null) {
-                storeLatency.recordNanos(System.nanoTime() - start);
+                storeLatency.recordNanos(host.nanos() - start);
             }
         });
     }
@@ -191,7 +193,7 @@ public final class LmqMessageStore implements MessageStore {
     /** The lowest limit counts, because any broker can get the message while another one is away. */
     @Override
     public void checkSize(Message message) {
-        int size = MessageCodec.encode(message).body().size();
+        int size = MessageCodec.encode(message, MessageCodec.NOT_STORED).body().size();
         for (Broker broker : senders.context().possible().get()) {
             long limit = broker.capabilities().sends().largestBody();
             if (size > limit) {
@@ -278,7 +280,7 @@ public final class LmqMessageStore implements MessageStore {
 
     /** Stores an unacknowledged message again, in one queue of its client. Keeps the order per client and topic. */
     CompletionStage<Void> storeFor(ClientId client, Message message, QueueName target, Map<String, String> properties) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = senders.encode(message);
         encoded.properties().putAll(properties);
         OrderedSender.Key sender = new OrderedSender.Key(settings.retryTopic(), message.topic(), client);
         Publication copy = new Publication(
@@ -296,7 +298,7 @@ public final class LmqMessageStore implements MessageStore {
         TopicName topic = new TopicName(settings.notifyRetryTopic() + '/' + Integer.toHexString(node.hashCode()));
         Message message = new Message(topic, notices, Qos.AT_LEAST_ONCE, false, null);
         Publication.Send send = senders.prepare(
-                keyOf(settings.notifyRetryTopic(), message), MessageCodec.encode(message), List.of(queue), null);
+                keyOf(settings.notifyRetryTopic(), message), senders.encode(message), List.of(queue), null);
         send.outgoing().allowWithoutSlave();
         Publication notice = new Publication(message, List.of(send), null, null, new CompletableFuture<>());
         return withMemory(
@@ -315,7 +317,7 @@ public final class LmqMessageStore implements MessageStore {
             Collection<QueueName> targets,
             @Nullable Once deduplication,
             @Nullable PublishHistory history) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = senders.encode(message);
         ReceiptRequest receipt = message.properties().receipt();
         if (receipt != null && deduplication == null) { // otherwise the id follows from the same key
             encoded.assignId(receipt);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
@@ -53,6 +54,7 @@ final class Outgoing {
     final @Nullable String key;
     final BooleanSupplier permit; // whether this gateway may still store the message, if no broker has it
     final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
+    private final Host host;
     private final long deadlineNanos;
     private final long weight;
 
@@ -68,14 +70,16 @@ final class Outgoing {
     private boolean isRefusedInBatch;
     private @Nullable Stored storedEarly;
 
-    /** @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link System#nanoTime} */
+    /** @param now on the clock of {@link PauseDetector}; {@code deadlineNanos} is that of {@link Host#nanos} */
     Outgoing(
             Map<String, String> properties,
             byte[] body,
             @Nullable Once deduplication,
             boolean atMostOnce,
             long now,
-            long deadlineNanos) {
+            long deadlineNanos,
+            Host host) {
+        this.host = host;
         this.properties = properties;
         this.body = body;
         this.key = deduplication == null ? null : deduplication.key();
@@ -230,7 +234,7 @@ final class Outgoing {
     }
 
     long nanosLeft() {
-        return deadlineNanos - System.nanoTime();
+        return deadlineNanos - host.nanos();
     }
 
     boolean isLate() {

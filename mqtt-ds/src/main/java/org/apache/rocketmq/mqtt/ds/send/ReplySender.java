@@ -50,7 +50,8 @@ final class ReplySender {
             drop(answer, "the topic names no waiting producer");
             return CompletableFuture.completedStage(null);
         }
-        MessageCodec.Encoded encoded = MessageCodec.encode(answer);
+        MessageCodec.Encoded encoded =
+                MessageCodec.encode(answer, cluster.calls().newKey());
         if (encoded.body().size() > SendSettings.LARGEST_MESSAGE) {
             drop(answer, "it has " + encoded.body().size() + " bytes with its properties");
             return CompletableFuture.completedStage(null);

@@ -18,7 +18,6 @@ import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.RouteRequest;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
@@ -140,7 +139,7 @@ final class RouteRequestWriter {
                 : new TopicName(Integer.toHexString(publisher.value().hashCode()));
         Publication.Send send = senders.prepare(
                 new OrderedSender.Key(senders.settings().notifyRetryTopic(), order, publisher),
-                MessageCodec.encode(message),
+                senders.encode(message),
                 List.of(),
                 once);
         request.writeTo(send.outgoing().properties);

@@ -45,6 +45,11 @@ record Senders(
     /** See {@link Content#stream}: announcing to this gateway's own subscribers never fails. */
     private static final long OWN_STREAM = 0;
 
+    /** Gives the message a new unique key. */
+    MessageCodec.Encoded encode(Message message) {
+        return MessageCodec.encode(message, cluster.calls().newKey());
+    }
+
     /** Prepares a message for some light queues. Its time to be stored begins now. */
     Send prepare(
             OrderedSender.Key sender,
@@ -62,7 +67,7 @@ record Senders(
     Send prepareCopy(Message message, List<QueueName> queues, @Nullable Once deduplication) {
         return prepare(
                 senderOfCopies(message),
-                MessageCodec.encode(message),
+                encode(message),
                 queues,
                 deduplication == null
                         ? null
@@ -81,7 +86,8 @@ record Senders(
                 deduplication,
                 encoded.isAtMostOnce(),
                 context.pauses().now(),
-                System.nanoTime() + settings.storeTimeout().toNanos());
+                cluster.host().nanos() + settings.storeTimeout().toNanos(),
+                cluster.host());
     }
 
     /** Only one broker may store a reference, and only once. */
@@ -167,7 +173,7 @@ record Senders(
         Outgoing found = send.outgoing();
         LOG.warn("topic={} a broker has dropped the message from {}, which get a copy", message.topic(), queues);
         Once once = new Once(found.key + "/dropped", true, found.permit);
-        Send copy = prepare(senderOfCopies(message), MessageCodec.encode(message), queues, once);
+        Send copy = prepare(senderOfCopies(message), encode(message), queues, once);
         if (!found.needsSlave()) {
             copy.outgoing().allowWithoutSlave();
         }

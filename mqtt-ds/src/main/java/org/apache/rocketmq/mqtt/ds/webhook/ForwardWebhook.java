@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public final class ForwardWebhook implements ForwardTarget {
     private boolean usesBatches;
     private boolean hasAcceptedBatch;
 
-    public ForwardWebhook(Forward forward, Scheduler scheduler, Meters meters) {
+    public ForwardWebhook(Forward forward, Scheduler scheduler, Meters meters, Host host) {
         this.forward = forward;
         this.perRequest = forward.batchSize();
         this.usesBatches = forward.batchSize() > 1;
@@ -54,8 +55,9 @@ public final class ForwardWebhook implements ForwardTarget {
                         "until the forward is saved again",
                         LONGEST_PAUSE),
                 scheduler,
-                System::nanoTime,
-                meters);
+                host::nanos,
+                meters,
+                host);
     }
 
     @Override

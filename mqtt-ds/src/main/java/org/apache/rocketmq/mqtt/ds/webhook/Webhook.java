@@ -3,19 +3,18 @@ package org.apache.rocketmq.mqtt.ds.webhook;
 
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -50,6 +49,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private static final int UNKNOWN_FORMAT = 415;
     private static final Set<Integer> BUSY = Set.of(429, 503);
 
+    private final Host host;
     private final WebhookSettings settings;
     private final Purpose purpose;
     private final AllowedRate rate;
@@ -59,7 +59,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     private final Meters.Counter sent;
     private final Meters.Counter failed;
     private final Meters.Counter refused;
-    private final LogThrottle log = new LogThrottle(System::nanoTime);
+    private final LogThrottle log;
     /** At most one event of each queue: later ones wait for it. */
     private final Set<Sending> waiting = ConcurrentHashMap.newKeySet();
     /** How many requests the receiver has accepted. */
@@ -82,20 +82,28 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
             String endOfGone,
             Duration longestPause) {}
 
-    public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters) {
-        this(settings, scheduler, System::nanoTime, meters);
+    public Webhook(WebhookSettings settings, Scheduler scheduler, Meters meters, Host host) {
+        this(settings, scheduler, host::nanos, meters, host);
     }
 
-    Webhook(WebhookSettings settings, Scheduler scheduler, LongSupplier nanoClock, Meters meters) {
-        this(settings, EVENTS, scheduler, nanoClock, meters);
+    Webhook(WebhookSettings settings, Scheduler scheduler, LongSupplier nanoClock, Meters meters, Host host) {
+        this(settings, EVENTS, scheduler, nanoClock, meters, host);
         meters.gauge("mqtt_webhook_lag_ms", this::lagMillis);
     }
 
-    Webhook(WebhookSettings settings, Purpose purpose, Scheduler scheduler, LongSupplier nanoClock, Meters meters) {
+    Webhook(
+            WebhookSettings settings,
+            Purpose purpose,
+            Scheduler scheduler,
+            LongSupplier nanoClock,
+            Meters meters,
+            Host host) {
+        this.host = host;
+        this.log = new LogThrottle(host::nanos);
         this.settings = settings;
         this.purpose = purpose;
         this.rate = new AllowedRate(nanoClock);
-        this.client = new WebhookClient(settings, rate);
+        this.client = new WebhookClient(settings, rate, host);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.busyUntil = new AtomicLong(nanoClock.getAsLong());
@@ -110,7 +118,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
     }
 
     private long lagMillis() {
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         return waiting.stream()
                 .mapToLong(sending -> now - sending.event.millis())
                 .filter(age -> age > 0) // the clock of the broker can be ahead
@@ -211,7 +219,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
         }
 
         private void repeatLater() {
-            long jitter = ThreadLocalRandom.current().nextLong(nextPause.toNanos() / 4);
+            long jitter = host.random().nextLong(nextPause.toNanos() / 4);
             dueAt = nanoClock.getAsLong() + nextPause.toNanos() - jitter;
             Duration twice = nextPause.multipliedBy(2);
             nextPause = twice.compareTo(purpose.longestPause) < 0 ? twice : purpose.longestPause;
@@ -238,7 +246,7 @@ public final class Webhook implements OrderedHandler.Target, AutoCloseable {
             return;
         }
         if (BUSY.contains(status)) {
-            Duration pause = RetryAfter.of(response.headers().firstValue(RetryAfter.HEADER), Instant.now());
+            Duration pause = RetryAfter.of(response.headers().firstValue(RetryAfter.HEADER), host.instant());
             long end = nanoClock.getAsLong() + pause.toNanos();
             busyUntil.accumulateAndGet(end, (old, wanted) -> wanted - old > 0 ? wanted : old);
         }

@@ -12,11 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.http.HttpEndpoint;
 import org.apache.rocketmq.mqtt.common.http.Urls;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -39,20 +37,23 @@ final class WebhookClient implements AutoCloseable {
     /** The name of all gateways, in the form of a DNS name. */
     static final String ORIGIN = "rocketmq-mqtt";
 
+    private final Host host;
     private final WebhookSettings settings;
     private final WebhookSignature signature;
     private final AllowedRate rate;
     private final ExecutorService executor;
     private final HttpEndpoint client;
-    private final LogThrottle log = new LogThrottle(System::nanoTime);
+    private final LogThrottle log;
     /** The receiver has given permission, or has accepted an event without being asked to permit it. */
     private volatile boolean isPermitted;
 
-    WebhookClient(WebhookSettings settings, AllowedRate rate) {
+    WebhookClient(WebhookSettings settings, AllowedRate rate, Host host) {
+        this.host = host;
+        this.log = new LogThrottle(host::nanos);
         this.settings = settings;
         this.rate = rate;
         this.signature = WebhookSignature.of(settings.secret());
-        this.executor = Executors.newSingleThreadExecutor(DaemonThreads.named("mqtt-webhook"));
+        this.executor = host.newThread("mqtt-webhook");
         this.client = HttpEndpoint.of(settings.url(), executor, "mqtt-webhook-request", TIMEOUT);
     }
 
@@ -64,7 +65,7 @@ final class WebhookClient implements AutoCloseable {
     /** Completes with null if the event was not sent, because the allowed rate is used up. */
     CompletableFuture<@Nullable HttpResponse<Void>> send(CloudEvent event) {
         return CompletableFuture.completedFuture(Urls.hostOf(settings.url()))
-                .thenCompose(host -> CompletableFuture.runAsync(() -> WebhookAddress.check(host), executor))
+                .thenCompose(name -> CompletableFuture.runAsync(() -> WebhookAddress.check(name), executor))
                 .thenCompose(checked -> isPermitted ? CompletableFuture.completedFuture(null) : askForPermission())
                 .thenCompose(answer -> answer == null && rate.tryRequest()
                         ? exchange(request(event))
@@ -122,7 +123,7 @@ final class WebhookClient implements AutoCloseable {
         HttpRequest.Builder request =
                 requestTo().header("Content-Type", event.contentType()).POST(BodyPublishers.ofByteArray(event.body()));
         if (!settings.secret().isEmpty()) {
-            long seconds = System.currentTimeMillis() / 1_000;
+            long seconds = host.millis() / 1_000;
             request.header("webhook-id", event.globalId())
                     .header("webhook-timestamp", Long.toString(seconds))
                     .header("webhook-signature", signature.sign(event.globalId(), seconds, event.body()));
@@ -138,9 +139,7 @@ final class WebhookClient implements AutoCloseable {
     /** The time-out of a request ends with the headers of the answer, so the body needs another. */
     private CompletableFuture<HttpResponse<Void>> exchange(HttpRequest request) {
         CompletableFuture<HttpResponse<Void>> answer = client.send(request, BodyHandlers.discarding());
-        return answer.copy()
-                .orTimeout(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .whenComplete((response, fault) -> answer.cancel(true));
+        return host.within(TIMEOUT.multipliedBy(2), answer).whenComplete((response, fault) -> answer.cancel(true));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Lifetimes;
@@ -81,9 +82,10 @@ final class TalliesTest {
     }
 
     private CompletableFuture<SendResponse> send(int qos, long expiresAtMillis) {
-        MessageCodec.Encoded encoded =
-                MessageCodec.encode(new Message(new TopicName("a"), Payload.EMPTY, Qos.of(qos), false, null)
-                        .with(new PublishProperties(false, expiresAtMillis, null, null, null, List.of())));
+        MessageCodec.Encoded encoded = MessageCodec.encode(
+                new Message(new TopicName("a"), Payload.EMPTY, Qos.of(qos), false, null)
+                        .with(new PublishProperties(false, expiresAtMillis, null, null, null, List.of())),
+                MessageClientIDSetter.createUniqID());
         encoded.properties().put(MessageProperties.DISPATCH_LIST, QUEUE);
         CompletableFuture<SendResponse> answer = new CompletableFuture<>();
         tallies.count(broker, new SendCalls.Content(encoded.properties(), encoded.body()), properties -> {

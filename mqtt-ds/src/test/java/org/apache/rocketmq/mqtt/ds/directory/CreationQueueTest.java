@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
@@ -160,7 +161,8 @@ final class CreationQueueTest {
                 created::contains,
                 topic -> CompletableFuture.completedStage(!created.contains(topic)),
                 this::create,
-                () -> nanos);
+                () -> nanos,
+                Host.system());
     }
 
     private CompletionStage<Void> create(String topic) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.broker.filter.MessageEvaluationContext;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.filter.SqlFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -29,9 +30,10 @@ final class CopiedPropertiesTest {
 
     @Test
     void theMarkStaysTrueWhenAGatewayChangesTheKey() throws Exception {
-        MessageCodec.Encoded once = MessageCodec.encode(STATE);
+        MessageCodec.Encoded once = MessageCodec.encode(STATE, MessageClientIDSetter.createUniqID());
         once.assignKey("key");
-        for (MessageCodec.Encoded encoded : List.of(MessageCodec.encode(STATE), once, once.copy())) {
+        for (MessageCodec.Encoded encoded :
+                List.of(MessageCodec.encode(STATE, MessageClientIDSetter.createUniqID()), once)) {
             MessageExt stored = stored(encoded);
             assertThat(stored.getProperty("mqttGateway")).isEqualTo("1"); // all that earlier releases look at
             assertThat(isFromGateway(stored)).isTrue();
@@ -42,7 +44,7 @@ final class CopiedPropertiesTest {
 
     @Test
     void believesTheMarkOfEarlierReleases() throws Exception {
-        MessageExt stored = stored(MessageCodec.encode(STATE));
+        MessageExt stored = stored(MessageCodec.encode(STATE, MessageClientIDSetter.createUniqID()));
         stored.getProperties().keySet().removeAll(List.of("mqttKey", "mqttDigest"));
         assertThat(isFromGateway(stored)).isTrue();
         assertThat(MessageCodec.isCopy(stored)).isFalse();
@@ -51,7 +53,7 @@ final class CopiedPropertiesTest {
     @ParameterizedTest
     @ValueSource(strings = {"UNIQ_KEY", "MAX_OFFSET", "CONSUME_START_TIME"})
     void knowsACopyByItsKeyOrByWhatConsumersAdd(String property) throws Exception {
-        MessageExt stored = stored(MessageCodec.encode(STATE));
+        MessageExt stored = stored(MessageCodec.encode(STATE, MessageClientIDSetter.createUniqID()));
         MessageAccessor.putProperty(stored, property, "7");
         assertThat(isFromGateway(stored)).isFalse();
         assertThat(MessageCodec.isCopy(stored)).isTrue();
@@ -172,7 +174,7 @@ final class CopiedPropertiesTest {
     }
 
     private static MessageExt copy(Message original, String topic, Map<String, String> changes) {
-        MessageExt copy = stored(MessageCodec.encode(original));
+        MessageExt copy = stored(MessageCodec.encode(original, MessageClientIDSetter.createUniqID()));
         copy.setTopic(topic);
         MessageAccessor.putProperty(copy, "UNIQ_KEY", "of-the-service");
         changes.forEach(copy::putUserProperty);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -42,7 +43,7 @@ final class MessageCodecTest {
     @Test
     void storesALongTopicInTheBody() {
         Message message = message("é/".repeat(21_000) + "x", Payload.ofUtf8("hello"), Qos.AT_LEAST_ONCE);
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
         assertThat(MessageDecoder.messageProperties2String(encoded.properties()))
                 .hasSizeLessThan(10_000);
         assertThat(roundTrip(message).topic()).isEqualTo(message.topic());
@@ -51,7 +52,8 @@ final class MessageCodecTest {
 
     @Test
     void setsThePropertiesThatBackendServicesKnow() {
-        Map<String, String> properties = MessageCodec.encode(message("a/b", Payload.EMPTY, Qos.AT_LEAST_ONCE))
+        Map<String, String> properties = MessageCodec.encode(
+                        message("a/b", Payload.EMPTY, Qos.AT_LEAST_ONCE), MessageClientIDSetter.createUniqID())
                 .properties();
         assertThat(properties)
                 .containsEntry("originMqttTopic", "a/b")
@@ -133,7 +135,7 @@ final class MessageCodecTest {
     }
 
     private static Message roundTrip(Message message) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
         MessageExt stored = new MessageExt();
         stored.setTopic("parent");
         stored.setBody(encoded.body().bytes());

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -241,11 +242,11 @@ final class Mqtt5PropertiesTest {
     }
 
     private static MessageCodec.Encoded encode(String topic, PublishProperties properties) {
-        return MessageCodec.encode(message(topic, "x", properties));
+        return MessageCodec.encode(message(topic, "x", properties), MessageClientIDSetter.createUniqID());
     }
 
     private static Message roundTrip(Message message) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(message);
+        MessageCodec.Encoded encoded = MessageCodec.encode(message, MessageClientIDSetter.createUniqID());
         MessageExt stored = new MessageExt();
         stored.setTopic("parent");
         stored.setBody(encoded.body().bytes());

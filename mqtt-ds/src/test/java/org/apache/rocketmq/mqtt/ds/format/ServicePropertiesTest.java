@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -49,7 +50,8 @@ final class ServicePropertiesTest {
     @Test
     void copiesKeepTheExpiryOfTheOriginal() {
         Message message = decode(stored(Map.of("mqttExpirySeconds", "60")));
-        Map<String, String> copy = MessageCodec.encode(message).properties();
+        Map<String, String> copy = MessageCodec.encode(message, MessageClientIDSetter.createUniqID())
+                .properties();
         assertThat(copy)
                 .containsEntry("mqttExpireAt", Long.toString(STORED_AT + 60_000))
                 .doesNotContainKey("mqttExpirySeconds");

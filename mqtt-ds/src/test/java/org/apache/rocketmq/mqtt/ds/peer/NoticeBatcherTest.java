@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -29,7 +30,8 @@ final class NoticeBatcherTest {
                 answers.add(new CompletableFuture<>());
                 return answers.get(answers.size() - 1);
             },
-            fallback::add);
+            fallback::add,
+            Host.system().random().nextLong());
 
     @Test
     void aPublisherWaitsForAllItsNoticesIfTheyNeedSeveralRequests() {
@@ -143,7 +145,8 @@ final class NoticeBatcherTest {
                     answers.add(new CompletableFuture<>());
                     return answers.get(answers.size() - 1);
                 },
-                lost -> {});
+                lost -> {},
+                Host.system().random().nextLong());
         assertThat(sender.whenAnswered()).isNull();
         sender.offer(new ArrivalNotice(new QueueName("a"), "broker", 1));
         CompletionStage<Void> first = sender.whenAnswered();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -74,7 +75,8 @@ final class PeerOutboxTest {
                     return storing;
                 },
                 delayed,
-                new PeerOutbox.SentNotices(new CountingMeters()));
+                new PeerOutbox.SentNotices(new CountingMeters()),
+                Host.system().random());
     }
 
     @Test

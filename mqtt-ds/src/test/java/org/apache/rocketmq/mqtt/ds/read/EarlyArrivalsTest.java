@@ -16,7 +16,7 @@ final class EarlyArrivalsTest {
     private static final QueueName QUEUE = new QueueName("%LMQ%a");
 
     private final Broker broker = Brokers.named("broker-a");
-    private final EarlyArrivals arrivals = new EarlyArrivals();
+    private final EarlyArrivals arrivals = new EarlyArrivals(System::nanoTime);
 
     @Test
     void returnsTheLatestArrivalAfterTheStartPoint() {

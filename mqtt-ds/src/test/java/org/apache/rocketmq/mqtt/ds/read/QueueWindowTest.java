@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 final class QueueWindowTest {
 
     private final QueueWindow window =
-            new QueueWindow(new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())));
+            new QueueWindow(new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()));
 
     @BeforeEach
     void readTwoMessages() {

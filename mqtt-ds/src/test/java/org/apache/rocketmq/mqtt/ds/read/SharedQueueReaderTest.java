@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.MessageWindow;
@@ -89,11 +90,12 @@ final class SharedQueueReaderTest {
                 scheduler,
                 new EventLoops(),
                 HOLD_MILLIS,
-                new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
+                new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
                 lmqMeters,
                 cluster.commitLogs()::refresh,
                 (queue, at, position) -> {},
-                new SharedEntries(cluster.calls(), (queue, at, position) -> {}));
+                new SharedEntries(cluster.calls(), (queue, at, position) -> {}),
+                Host.system());
         reader = new SharedQueueReader(subscribed, calls, 0, context);
     }
 
@@ -333,7 +335,7 @@ final class SharedQueueReaderTest {
         SharedQueueReader first = Objects.requireNonNull(own.readers().get(broker));
 
         await().atMost(20, SECONDS).until(() -> {
-            own.closeIdleReaders(new EarlyArrivals());
+            own.closeIdleReaders(new EarlyArrivals(System::nanoTime));
             return first.isClosed();
         });
         if (!messageComesMeanwhile) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -96,7 +97,7 @@ final class SubscribedQueueTest {
     @Test
     void theNextSubscriberLearnsOfArrivalsThatAClosedQueueReceived() {
         SubscribedQueue.Subscriber leaving = subscriber(StartPoint.EARLIEST, false);
-        EarlyArrivals arrivals = new EarlyArrivals();
+        EarlyArrivals arrivals = new EarlyArrivals(System::nanoTime);
         queue.add(leaving);
         assertThat(queue.onArrival(broker, 900, null)).isTrue();
 
@@ -126,11 +127,12 @@ final class SubscribedQueueTest {
                         scheduler,
                         new EventLoops(),
                         0,
-                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters())),
+                        new QueueWindow.Memory(MemoryBudget.ofGateway(0, new CountingMeters()), Host.system()),
                         meters,
                         asked -> CompletableFuture.completedStage(null),
                         (queue, broker, position) -> {},
-                        new SharedEntries(Brokers.silent(), (queue, broker, position) -> {})));
+                        new SharedEntries(Brokers.silent(), (queue, broker, position) -> {}),
+                        Host.system()));
     }
 
     private static SubscribedQueue.Subscriber subscriber(StartPoint from, boolean resumed) {

@@ -25,7 +25,8 @@ final class DeletedHistoryTest {
                 return CompletableFuture.completedStage(logStart);
             },
             tasks::after,
-            meters);
+            meters,
+            System::nanoTime);
 
     @Test
     void countsOnlyPositionsBeforeTheStartOfTheLogWithOneRequest() {

@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -184,7 +185,7 @@ final class DroppedEntriesTest {
     }
 
     private static MessageCodec.Encoded original(Map<String, String> properties) {
-        MessageCodec.Encoded encoded = MessageCodec.encode(MESSAGE);
+        MessageCodec.Encoded encoded = MessageCodec.encode(MESSAGE, MessageClientIDSetter.createUniqID());
         String unused = encoded.assignKey(KEY);
         encoded.properties().putAll(properties);
         return encoded;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -92,7 +93,7 @@ final class OrderedSenderTest {
     }
 
     private static Outgoing message(long inNanos, boolean atMostOnce) {
-        return new Outgoing(Map.of(), new byte[0], null, atMostOnce, 0, System.nanoTime() + inNanos);
+        return new Outgoing(Map.of(), new byte[0], null, atMostOnce, 0, System.nanoTime() + inNanos, Host.system());
     }
 
     private SendContext context() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ final class OutgoingTest {
     private final PauseDetector pauses = new PauseDetector(clock::get);
 
     private Outgoing pending(@Nullable Once deduplication) {
-        return new Outgoing(Map.of(), new byte[0], deduplication, false, pauses.now(), Long.MAX_VALUE);
+        return new Outgoing(Map.of(), new byte[0], deduplication, false, pauses.now(), Long.MAX_VALUE, Host.system());
     }
 
     private static Once deduplication(boolean again) {
@@ -71,7 +72,7 @@ final class OutgoingTest {
     @Test
     void countsPropertiesAsMemory() {
         Map<String, String> properties = Map.of("mqttUserProperties", "x".repeat(10_000));
-        Outgoing message = new Outgoing(properties, new byte[1_000], null, false, 0, 0);
+        Outgoing message = new Outgoing(properties, new byte[1_000], null, false, 0, 0, Host.system());
         assertThat(message.weight()).isGreaterThan(11_000);
     }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
@@ -64,7 +65,7 @@ final class UnconfirmedMessagesTest {
 
     private List<EarlierMessage> namedByNext(ClientId publisher, String otherProperty) {
         Map<String, String> properties = new HashMap<>(Map.of(MessageProperties.GATEWAY, "1", "other", otherProperty));
-        unconfirmed.addTo(new Outgoing(properties, new byte[1], null, false, 0, 0), publisher);
+        unconfirmed.addTo(new Outgoing(properties, new byte[1], null, false, 0, 0, Host.system()), publisher);
         MessageExt stored = new MessageExt();
         MessageAccessor.setProperties(stored, properties);
         return EarlierMessage.namedBy(stored);

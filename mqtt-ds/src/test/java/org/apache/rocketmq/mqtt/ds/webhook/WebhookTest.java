@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
@@ -48,7 +49,8 @@ final class WebhookTest {
                 new WebhookSettings(receiver.url(), "a secret of the test", requiresPermission),
                 scheduler,
                 nanos::get,
-                meters);
+                meters,
+                Host.system());
     }
 
     @AfterEach
@@ -132,7 +134,7 @@ final class WebhookTest {
         assertThat(receiver.received().get(0).headers()).doesNotContainKey("Authorization");
         webhook.close();
         WebhookSettings settings = new WebhookSettings(receiver.url(), "", false, "t0ken");
-        webhook = new Webhook(settings, scheduler, nanos::get, meters);
+        webhook = new Webhook(settings, scheduler, nanos::get, meters, Host.system());
 
         assertThat(send(EVENT)).succeedsWithin(Duration.ofSeconds(30));
 
