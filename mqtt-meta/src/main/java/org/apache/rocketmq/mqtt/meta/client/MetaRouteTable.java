@@ -90,7 +90,7 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             Route known = routes.get(filter);
             if (known != null) {
                 known.count++;
-                return restored.isDone() ? known.added : restored.thenCompose(done -> known.added);
+                return known.added.thenCompose(done -> restored());
             }
             begun = new Route();
             begun.count = 1;
@@ -98,8 +98,10 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             sent = sender.add(filter);
         }
         completeWith(sent, filter, begun);
-        return begun.added;
-    }
+        return begun.added.thenCompose(done -> restored()); }
+
+/** A filter is also deleted if the lease ends while it waits for the other nodes. */
+private CompletionStage<Void> restored() { synchronized (routes) { return restored; } }
 
     private void completeWith(CompletionStage<Void> sent, TopicFilter filter, Route begun) {
         CompletionStage<Void> unused = sent.whenComplete((done, fault) -> {
