@@ -98,10 +98,15 @@ final class MetaRouteTable implements RouteTable, RouteCopy {
             sent = sender.add(filter);
         }
         completeWith(sent, filter, begun);
-        return begun.added.thenCompose(done -> restored()); }
+        return begun.added.thenCompose(done -> restored());
+    }
 
-/** A filter is also deleted if the lease ends while it waits for the other nodes. */
-private CompletionStage<Void> restored() { synchronized (routes) { return restored; } }
+    /** A filter is also deleted if the lease ends while it waits for the other nodes. */
+    private CompletionStage<Void> restored() {
+        synchronized (routes) {
+            return restored;
+        }
+    }
 
     private void completeWith(CompletionStage<Void> sent, TopicFilter filter, Route begun) {
         CompletionStage<Void> unused = sent.whenComplete((done, fault) -> {

@@ -61,7 +61,7 @@ public final class MetaState implements AutoCloseable {
 
     /** Opens the state in a directory, or creates an empty one. */
     public static MetaState open(Path directory) {
-        return open(new RocksStorage(directory));
+        return open(Storage.open(directory));
     }
 
     /** The state owns the storage from now on. */

@@ -16,6 +16,11 @@ public interface Storage extends View {
         void commit();
     }
 
+    /** Opens or creates the tables of RocksDB in a directory. */
+    static Storage open(Path directory) {
+        return new RocksStorage(directory);
+    }
+
     Batch newBatch();
 
     /**

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.meta;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink;
+import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+
+/** Owns the members of the metadata and their disks. A violated invariant is a failure of the world. */
+public final class MetaGroup {
+
+    private final SimNetwork network;
+    private final List<Machine> machines;
+    private final MetaSettings.Timing timing;
+    private final MetaChecks checks;
+    private final List<SimMember> members = new ArrayList<>();
+
+    private final class Wires implements RaftServer.Peers {
+        @Override
+        public int size() {
+            return machines.size();
+        }
+
+        @Override
+        public void send(int from, int to, Consumer<RaftServer> message) {
+            SimMember receiver = members.get(to);
+            network.send(process(from), receiver.process, () -> message.accept(receiver.raft));
+        }
+    }
+
+    /** Starts a member on each of at least two machines. */
+    public MetaGroup(World world, SimNetwork network, List<Machine> machines, MetaSettings.Timing timing) {
+        this.network = network;
+        this.machines = List.copyOf(machines);
+        this.timing = timing;
+        this.checks = new MetaChecks(world);
+        for (int member = 0; member < machines.size(); member++) {
+            members.add(start(member, new RaftDisk()));
+        }
+    }
+
+    private SimMember start(int member, RaftDisk disk) {
+        Machine machine = machines.get(member);
+        return new SimMember(member, network.of(machine.newProcess(machine.name())), disk, new Wires(), timing, checks);
+    }
+
+    public List<String> addresses() {
+        return machines.stream()
+                .map(machine -> machine.ip().getHostAddress() + ":" + SimMember.PORT)
+                .toList();
+    }
+
+    public MemberNetwork networkOf(SimProcess gateway) {
+        return new MemberNetwork() {
+            @Override
+            public MemberLink connect(String address) {
+                return new SimLink(
+                        network.of(gateway),
+                        machines.get(addresses().indexOf(address)).address(SimMember.PORT));
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** The latest process of a member, which may have crashed. */
+    public SimProcess process(int member) {
+        return members.get(member).process;
+    }
+
+    public void crash(int member) {
+        process(member).crash();
+    }
+
+    /** Has no effect on a member that runs. */
+    public void restart(int member) {
+        if (!process(member).isAlive()) {
+            RaftDisk disk = members.get(member).raft.disk;
+            disk.recover(network.world().random("disk of member " + member));
+            members.set(member, start(member, disk));
+        }
+    }
+
+    /** The running member that leads in the highest term. It may be paused or cut off. */
+    public OptionalInt leader() {
+        return IntStream.range(0, members.size())
+                .filter(member ->
+                        process(member).isAlive() && members.get(member).leadingTerm() >= 0)
+                .reduce((one, other) ->
+                        members.get(one).leadingTerm() > members.get(other).leadingTerm() ? one : other);
+    }
+
+    /** Causes an election. */
+    public void stepDown() {
+        leader().ifPresent(member -> process(member).loop().execute(members.get(member).raft::stepDown));
+    }
+
+    /** Makes each flush of a member's log take longer, until the next call. */
+    public void delayDisk(int member, Duration delay) {
+        members.get(member).raft.disk.delay = delay;
+    }
+
+    /** Checks from now on that the metadata never ends a lease of which this gateway is sure. */
+    public void watch(SimProcess gateway, Metadata metadata) {
+        checks.watch(gateway, metadata);
+    }
+
+    /** Answers from all entries that any member has applied. */
+    public Answer ask(Query query) {
+        return checks.committed().query(query);
+    }
+
+    /** Tells each entry once, when the first member has applied it. */
+    public void onCommit(BiConsumer<Entry, Reply> listener) {
+        checks.onCommit(listener);
+    }
+}

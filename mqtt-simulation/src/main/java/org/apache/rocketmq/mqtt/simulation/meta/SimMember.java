@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.meta;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.MetaSettings;
+import org.apache.rocketmq.mqtt.meta.client.MemberLink.Kind;
+import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Entry;
+import org.apache.rocketmq.mqtt.meta.command.MetaCodec;
+import org.apache.rocketmq.mqtt.meta.command.Query;
+import org.apache.rocketmq.mqtt.meta.command.Reply;
+import org.apache.rocketmq.mqtt.meta.member.LeaderExpiry;
+import org.apache.rocketmq.mqtt.meta.member.Replica;
+import org.apache.rocketmq.mqtt.meta.state.MetaState;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.net.Sockets;
+
+/** The process of one member: connects the real state, replica and expiry to the model of the log. */
+final class SimMember implements Replica.Owner, RaftServer.StateMachine {
+
+    static final int PORT = 25_000;
+
+    private static final Reply NO_REPLY = new Reply(0, List.of());
+
+    final SimProcess process;
+    final RaftServer raft;
+
+    private final MetaState state;
+    private final Replica replica;
+    private final MetaChecks checks;
+
+    SimMember(
+            int self,
+            Sockets sockets,
+            RaftDisk disk,
+            RaftServer.Peers peers,
+            MetaSettings.Timing timing,
+            MetaChecks checks) {
+        this.process = sockets.process();
+        this.checks = checks;
+        this.state = MetaState.open(disk.tables);
+        Host host = process.host();
+        Scheduler scheduler = host.newScheduler("mqtt-meta-member");
+        this.replica = new Replica(this, scheduler, host);
+        this.raft = new RaftServer(self, disk, (int) state.appliedIndex(), host, peers, this);
+        state.onRouteChange(replica::routesChanged);
+        new LeaderExpiry(replica, this::write, timing, scheduler, host).start();
+        Future<?> unused = sockets.listen(
+                PORT,
+                channel -> Frames.read(channel, (id, kind, request) -> {
+                    Future<?> unusedAnswer = Stages.start(() -> serve(Kind.valueOf(kind), request), Runnable::run)
+                            .whenComplete((answer, fault) -> Frames.answer(channel, id, answer, fault));
+                }));
+    }
+
+    private CompletionStage<byte[]> serve(Kind kind, byte[] request) {
+        return switch (kind) {
+            case ENTRY -> write(request).thenApply(MetaCodec.REPLY::encode);
+            case QUERY, ROUTES -> raft.caughtUp().thenCompose(done -> replica.read(ByteBuffer.wrap(request)));
+            case LEADER_CHECK -> {
+                RaftLeader unused = raft.readyLeader();
+                yield replica.read(ByteBuffer.wrap(request));
+            }
+        };
+    }
+
+    private CompletionStage<Reply> write(byte[] entry) {
+        return Stages.start(
+                () -> raft.readyLeader().write(MetaCodec.ENTRY.decode(replica.stamped(ByteBuffer.wrap(entry)))),
+                Runnable::run);
+    }
+
+    @Override
+    public Reply apply(int index, RaftDisk.Slot slot) {
+        Entry entry = slot.entry();
+        Reply reply = NO_REPLY;
+        if (entry == null) {
+            state.advance(slot.term(), index);
+        } else {
+            reply = state.apply(slot.term(), index, entry);
+        }
+        checks.applied(process.name(), state, raft.disk.tables.checksum(), entry, reply);
+        return reply;
+    }
+
+    @Override
+    public void leaderChanged(boolean isSelf) {
+        replica.leaderChanged(isSelf);
+    }
+
+    @Override
+    public void leaderReady() {
+        process.world().note(process + " leads in term " + raft.disk.term);
+        replica.leaderReady();
+    }
+
+    @Override
+    public MetaState state() {
+        return state;
+    }
+
+    @Override
+    public long leadingTerm() {
+        return raft.leading() == null ? -1 : raft.disk.term;
+    }
+
+    @Override
+    public Answer complete(Query query, Answer ofState) {
+        return ofState;
+    }
+}
