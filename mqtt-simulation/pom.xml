@@ -46,6 +46,10 @@
       <artifactId>netty-codec-mqtt</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.rabbitmq</groupId>
+      <artifactId>amqp-client</artifactId>
+    </dependency>
+    <dependency>
       <groupId>${project.groupId}</groupId>
       <artifactId>mqtt-embedded</artifactId>
       <scope>test</scope>

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+import org.apache.rocketmq.mqtt.simulation.history.Times;
+
+/** Clients connect, stay connected, get answers and keep their sessions. Each has one connection. */
+record ConnectionCheck(History history, Excuses excuses, Verdict verdict) {
+    void run() {
+        history.protocolErrors.forEach(error -> verdict.check("protocol-error", false, () -> error));
+        Map<String, Connection> previous = new HashMap<>();
+        for (Connection connection : history.connections) {
+            verdict.check(
+                    "connection-lost",
+                    connection.end != Connection.End.LOST,
+                    () -> excuses.lostConnection(connection),
+                    () -> connection + " ended at " + Times.text(connection.ended) + ": " + connection.reason);
+            if (connection.next == null) {
+                verdict.await(
+                        "not-connected",
+                        connection.accepted != NEVER && connection.end == null,
+                        Optional::empty,
+                        () -> connection + " is not connected after the faults");
+            }
+            requests(connection);
+            Connection older = connection.accepted == NEVER ? null : previous.put(connection.client.name(), connection);
+            if (older != null && connection.client.isMqtt()) {
+                takeover(older, connection);
+                session(older, connection);
+            }
+        }
+    }
+
+    private void requests(Connection connection) {
+        long waitsForMetadata = 0;
+        for (Request request : connection.requests) {
+            waitsForMetadata = request.needsMetadata ? Math.max(waitsForMetadata, request.answered) : waitsForMetadata;
+            boolean needsMetadata = request.sent < waitsForMetadata;
+            long until = Math.min(request.answered, Math.min(connection.ended, history.now()));
+            if (connection.end == null && !request.packet.equals("PINGREQ")) {
+                verdict.await(
+                        "unanswered",
+                        request.answered != NEVER,
+                        Optional::empty,
+                        () -> "The " + request + " has no answer");
+            }
+            Supplier<Optional<Excuse>> excuse = () -> excuses.noService(connection, needsMetadata, request.sent, until);
+            verdict.check("refused", !request.refused, excuse, () -> "The " + request + " was refused");
+            verdict.check(
+                    "answer-late",
+                    until - request.sent <= Checks.PROMPT,
+                    excuse,
+                    () -> "The " + request + " waited until " + Times.text(until));
+        }
+    }
+
+    private void takeover(Connection older, Connection newer) {
+        if (older.end == Connection.End.REPLACED) {
+            verdict.check(
+                    "two-connections",
+                    older.heard < newer.accepted + SECOND || older.heard > newer.ended,
+                    () -> excuses.secondConnection(older),
+                    () -> older + " still worked at " + Times.text(older.heard) + ", although " + newer
+                            + " was accepted at " + Times.text(newer.accepted));
+        }
+    }
+
+    private void session(Connection older, Connection newer) {
+        long lifetime = newer.client.sessionSeconds() * SECOND;
+        if (lifetime == 0) {
+            verdict.check(
+                    "session-kept",
+                    !newer.sessionPresent,
+                    () -> newer + " found a session although it asked for a clean one");
+        } else if (newer.accepted < older.heard + lifetime - SECOND) {
+            verdict.check(
+                    "session-lost",
+                    newer.sessionPresent,
+                    () -> newer.client.sessionSeconds() == Profile.LASTING
+                            ? Optional.empty()
+                            : excuses.endUnseen(older).or(() -> excuses.clocks(newer.accepted)),
+                    () -> newer + " did not find its session");
+        } else if (older.next == newer
+                && newer.opened
+                        > older.ended
+                                + (older.end == Connection.End.SILENT ? Excuses.silence(older) : 0)
+                                + lifetime
+                                + Checks.PROMPT) {
+            verdict.check(
+                    "session-kept",
+                    !newer.sessionPresent,
+                    () -> excuses.endUnseen(older).or(() -> excuses.lateTimer(older.ended, newer.accepted)),
+                    () -> newer + " found a session that had expired");
+        }
+    }
+}

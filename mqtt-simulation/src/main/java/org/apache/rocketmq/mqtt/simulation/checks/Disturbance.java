@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+
+/**
+ * An effect of a fault, in nanoseconds of the world.
+ *
+ * @param gateway the index of the affected gateway, or {@link #ANY}
+ * @param other the second gateway of a {@link Kind#PEER_CUT}, or {@link #ANY}
+ * @param to when the fault has healed and its process is ready again
+ */
+public record Disturbance(Kind kind, int gateway, int other, long from, long to) {
+    public static final int ANY = Connection.UNKNOWN_GATEWAY;
+
+    public enum Kind {
+        GATEWAY_CRASHED,
+        GATEWAY_PAUSED,
+        /** A planned stop or a drain. */
+        GATEWAY_STOPPED,
+        /** A gateway gets no timely answers from the metadata. Without a majority or a leader, none does. */
+        META_CUT,
+        PEER_CUT,
+        BROKER_FAILED,
+        INDEX_LAG,
+        NAME_SERVER_FAILED,
+        FRONT_FAILED,
+        /** Between the front and a gateway. */
+        LINK_CUT,
+        CLIENTS_CUT,
+        CLOCK_SKEW
+    }
+
+    public Disturbance {
+        to = Math.min(to, NEVER);
+    }
+
+    boolean affects(int index) {
+        return switch (kind) {
+            case FRONT_FAILED, LINK_CUT -> index == ANY;
+            case PEER_CUT -> index == ANY || gateway == ANY || other == ANY || gateway == index || other == index;
+            default -> index == ANY || gateway == ANY || gateway == index;
+        };
+    }
+}

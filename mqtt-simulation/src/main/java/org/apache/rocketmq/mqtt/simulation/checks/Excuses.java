@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLIENTS_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.CLOCK_SKEW;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.FRONT_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** The only place in which a fault excuses a broken rule. Each method follows the manual's words for its rule. */
+record Excuses(History history, Limits limits, Disturbances faults) {
+    /** A message whose notice is lost waits for the next sweep, and routes of RocketMQ for the next refresh. */
+    private static final long SWEEP = 30 * SECOND;
+
+    Optional<Excuse> destroyed(Message message) {
+        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed > 0);
+    }
+
+    Optional<Excuse> loss(Message message, Subscription subscription) {
+        long from = message.due();
+        long to = storedBy(message);
+        return destroyed(message)
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER
+                        && (limits.brokers() > 1
+                                || hitPublisher(
+                                        message,
+                                        from,
+                                        message.entryDestroyed + SWEEP,
+                                        GATEWAY_CRASHED,
+                                        GATEWAY_STOPPED))))
+                .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && mayLackRoute(message, subscription)))
+                .or(() -> Excuse.LEASE_LOST.when(!subscription.session.client.isPersistent()
+                        && subscription.type != Subscription.Type.SHARED
+                        && subscription.session.ended != NEVER
+                        && mayLoseLease(subscription.connection.gateway, from, to)));
+    }
+
+    /** A message of QoS 2 ends with the session of the member to which it was sent. */
+    Optional<Excuse> groupLoss(Message message, List<Subscription> members) {
+        return loss(message, members.get(0))
+                .or(() -> Excuse.MEMBER_SESSION_ENDED.when(message.qos == 2
+                        && members.stream()
+                                .anyMatch(member -> member.qos == 2
+                                        && member.session.ended != NEVER
+                                        && member.session.ended + silence(member.connection) + lease()
+                                                > message.due())));
+    }
+
+    /** For a message that a client did not get in a time in which it was receiving. */
+    Optional<Excuse> delay(Message message, Connection receiver, long from, long to) {
+        return destroyed(message)
+                .or(() -> Excuse.PATH_BROKEN.when(faults.hitPath(receiver, from, to)))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(ANY, from - SWEEP, to)))
+                .or(() -> Excuse.GATEWAY_AWAY.when(faults.hitCluster(from - SWEEP, to)))
+                .or(() -> Excuse.CLOCKS_DIFFER.when(message.expirySeconds > 0 && isSkewed(to)));
+    }
+
+    Optional<Excuse> storedTwice(Message message) {
+        return Excuse.GATEWAY_SUSPENDED.when(hitPublisher(message, message.due(), storedBy(message), GATEWAY_PAUSED));
+    }
+
+    /** For a second arrival that is not the resend of an unacknowledged message. */
+    Optional<Excuse> repeat(Delivery first, Delivery second, boolean shared) {
+        return secondCopy(second)
+                .or(() -> first.qos == 2 && second.qos == 2 ? Optional.empty() : progressLost(first, second, shared));
+    }
+
+    /** For a message that may be in a queue twice. */
+    Optional<Excuse> secondCopy(Delivery second) {
+        Message message = second.message;
+        boolean atLeastOnce = message.qos < 2 && message.origin == Message.Origin.CLIENT;
+        return Excuse.BROKER_LOST_ENTRY
+                .when(message.entryDestroyed < second.at)
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed > 0 && message.stored.size() > 1))
+                .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
+                .or(() -> Excuse.BROKER_AWAY.when(
+                        atLeastOnce && hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
+                .or(() -> message.stored.size() > 1 ? storedTwice(message) : Optional.empty())
+                .or(() -> Excuse.ROUTE_COPY.when(!second.connection.client.isMqtt5() && mayBeCopy(second)));
+    }
+
+    /** For a delivery that may have left its gateway long before it arrived. */
+    Optional<Excuse> heldUp(Delivery delivery) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(delivery.connection, delivery.at, delivery.at))
+                .or(() -> Excuse.CLIENT_STALLED.when(!delivery.connection.reads(delivery.at, delivery.at)));
+    }
+
+    /** An acknowledgement that only a failed gateway knew is lost with a session that does not get the message again. */
+    Optional<Excuse> lostReceipt(Delivery delivery) {
+        return destroyed(delivery.message)
+                .or(() -> Excuse.GATEWAY_AWAY.when(Objects.requireNonNull(delivery.connection.session).ended != NEVER
+                        && faults.hitLease(delivery.connection.gateway, delivery.at, delivery.acknowledged + SECOND)));
+    }
+
+    private Optional<Excuse> progressLost(Delivery first, Delivery second, boolean shared) {
+        Connection connection = first.connection;
+        if (connection == second.connection && !shared) {
+            return Excuse.CLIENT_STALLED
+                    .when(!connection.client.isMqtt5() && isOverdue(first, second))
+                    .or(() -> Excuse.PATH_BROKEN.when(!connection.client.isMqtt5()
+                            && second.dup
+                            && faults.hitPath(connection, first.at, second.at)));
+        }
+        // Any gateway may read a group, and each connection in between had the progress of a session.
+        int gateway = shared || connection.next != second.connection ? ANY : connection.gateway;
+        long committed = first.isConfirmed()
+                ? Math.min(
+                        second.at, first.acknowledged + limits.commitInterval().toNanos() + SECOND)
+                : second.at;
+        boolean handedOver =
+                !faults.hit(gateway, first.at, second.at, GATEWAY_CRASHED, GATEWAY_PAUSED, META_CUT, PEER_CUT);
+        return Excuse.GATEWAY_AWAY
+                .when(faults.hitLease(gateway, first.at, committed))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(gateway, first.at, committed, PEER_CUT)))
+                .or(() -> Excuse.PATH_BROKEN.when(
+                        (shared || !handedOver) && faults.hitPath(connection, first.at, committed)))
+                .or(() -> Excuse.CLIENT_STALLED.when(
+                        (shared || !connection.client.isMqtt5()) && isOverdue(first, second)));
+    }
+
+    private boolean isOverdue(Delivery first, Delivery second) {
+        return first.connection.stalls.stream()
+                .anyMatch(stall -> stall.from() <= first.at
+                        && first.at <= stall.to()
+                        && Math.min(second.at, stall.to()) - stall.from()
+                                >= limits.retryInterval().toNanos());
+    }
+
+    /** For a message that arrived after a later one of its publisher. */
+    Optional<Excuse> disorder(Delivery overtaken, Delivery later) {
+        Message message = overtaken.message;
+        long to = Math.max(storedBy(message), storedBy(later.message));
+        boolean moved = !message.attempts.isEmpty()
+                && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
+        return Excuse.BROKER_AWAY
+                .when(faults.hit(ANY, message.sent - (limits.brokers() > 1 ? SWEEP : 0), to, BROKER_FAILED))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
+                .or(() -> Excuse.ROUTE_COPY.when(mayBeCopy(overtaken)))
+                .or(() -> Excuse.PEERS_APART.when(moved
+                        && !message.topic.equals(later.message.topic)
+                        && faults.hit(overtaken.connection.gateway, message.sent, to, PEER_CUT)))
+                .or(() -> Excuse.GATEWAY_SUSPENDED.when(
+                        moved && message.qos == 0 && hitPublisher(message, message.sent, to, GATEWAY_PAUSED)));
+    }
+
+    /** For a message that is older than the subscription that got it. */
+    Optional<Excuse> olderMessage(Message message) {
+        return Excuse.ROUTE_COPY
+                .when(hitPublisher(message, message.sent, storedBy(message), META_CUT))
+                .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER))
+                .or(() -> Excuse.PUBLISHED_TWICE.when(message.qos == 1 && message.attempts.size() > 1));
+    }
+
+    /** For a request that was refused or answered late. */
+    Optional<Excuse> noService(Connection connection, boolean needsMetadata, long from, long to) {
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, from, to))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(connection.gateway, from - SWEEP, to)))
+                .or(() -> Excuse.NO_METADATA.when(needsMetadata && faults.hitCluster(from - lease(), to)));
+    }
+
+    /** For a connection that the server refused, closed or left without answers. */
+    Optional<Excuse> lostConnection(Connection connection) {
+        long from = connection.heard;
+        long to = connection.ended;
+        if (connection.accepted == NEVER) {
+            return noService(connection, true, from, to).or(() -> lateConnect(connection));
+        }
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, from, to))
+                .or(() -> Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, from, to, GATEWAY_STOPPED)
+                        && (connection.gateway != ANY || cannotMove(from, to))))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
+                .or(() -> Excuse.LEASE_LOST.when(mayLoseLease(connection.gateway, from, to)))
+                .or(() -> connection.requests.stream()
+                        .filter(request -> request.answered == NEVER && !request.packet.equals("PINGREQ"))
+                        .flatMap(request -> noService(connection, request.needsMetadata, request.sent, to).stream())
+                        .findFirst())
+                .or(() -> lateConnect(connection));
+    }
+
+    private boolean cannotMove(long from, long to) {
+        return !limits.routeRequests()
+                || faults.hitRocketMq(ANY, from - lease(), to)
+                || faults.hitLease(ANY, from - lease(), to);
+    }
+
+    /** A CONNECT that its client has given up can still arrive, and take the session over. */
+    private Optional<Excuse> lateConnect(Connection connection) {
+        return Excuse.LATE_CONNECT.when(history.connections.stream()
+                .anyMatch(earlier -> earlier.client.equals(connection.client)
+                        && earlier.opened < connection.opened
+                        && earlier.accepted == NEVER
+                        && (faults.hitPath(earlier, connection.heard, connection.ended)
+                                || faults.hitLease(earlier.gateway, connection.heard, connection.ended))));
+    }
+
+    /** For an older connection that answered a packet which was sent after the takeover. */
+    Optional<Excuse> secondConnection(Connection older) {
+        return Excuse.GATEWAY_SUSPENDED
+                .when(faults.hit(older.gateway, older.heard, older.heard, GATEWAY_PAUSED))
+                .or(() -> Excuse.PEERS_APART.when(faults.hit(older.gateway, older.heard, older.heard, META_CUT)
+                        && faults.hit(older.gateway, older.ended, older.heard, PEER_CUT)
+                        && !older.client.isPersistent()))
+                .or(() -> Excuse.PATH_BROKEN.when(
+                        older.gateway == ANY && faults.hit(ANY, older.ended, older.heard, GATEWAY_STOPPED, LINK_CUT)));
+    }
+
+    /** The cluster may have taken the connection for broken before its client ended it, or without the last packets. */
+    Optional<Excuse> endUnseen(Connection connection) {
+        long to = connection.ended + SECOND;
+        return Excuse.PATH_BROKEN
+                .when(faults.hitPath(connection, connection.heard, to))
+                .or(() -> Excuse.NO_METADATA.when(faults.hit(connection.gateway, connection.heard, to, META_CUT)))
+                .or(() ->
+                        Excuse.PLANNED_STOP.when(faults.hit(connection.gateway, connection.heard, to, GATEWAY_STOPPED)))
+                .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(connection.heard, to)));
+    }
+
+    /** The crash of the connection's own gateway is no excuse: the time limit allows for it. */
+    Optional<Excuse> lateWill(Connection connection, long due) {
+        long from = connection.heard;
+        Optional<Disturbance> crash = crashOf(connection, due);
+        boolean elsewhere = crash.isPresent()
+                || connection.client.willDelaySeconds() > 0
+                || (connection.next != null && connection.next.opened < due);
+        int gateway = elsewhere ? ANY : connection.gateway;
+        return Excuse.NO_METADATA
+                .when(faults.hit(gateway, from, due, META_CUT))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(gateway, from, due)))
+                .or(() -> Excuse.GATEWAY_AWAY.when(faults.during(gateway, from, due, GATEWAY_CRASHED, GATEWAY_PAUSED)
+                        .anyMatch(fault -> !crash.equals(Optional.of(fault)))))
+                .or(() -> Excuse.PLANNED_STOP.when(
+                        connection.gateway == ANY && faults.hit(ANY, from, due, GATEWAY_STOPPED)))
+                .or(() -> Excuse.PATH_BROKEN.when(
+                        faults.hit(connection.gateway, from, due, CLIENTS_CUT, FRONT_FAILED, LINK_CUT)))
+                .or(() -> Excuse.CLOCKS_DIFFER.when(connection.client.willDelaySeconds() > 0 && isSkewed(due)));
+    }
+
+    Optional<Disturbance> crashOf(Connection connection, long until) {
+        return faults.during(connection.gateway, connection.heard, until, GATEWAY_CRASHED)
+                .filter(crash -> crash.from() > connection.heard)
+                .findFirst();
+    }
+
+    /** For work that any gateway may have to do at a time of the wall clock. */
+    Optional<Excuse> lateTimer(long from, long to) {
+        return clocks(to)
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(ANY, from - SWEEP, to)))
+                .or(() -> Excuse.GATEWAY_AWAY.when(faults.hitCluster(from - lease(), to)));
+    }
+
+    Optional<Excuse> clocks(long until) {
+        return Excuse.CLOCKS_DIFFER.when(isSkewed(until));
+    }
+
+    private boolean isSkewed(long until) {
+        return faults.hit(ANY, 0, until, CLOCK_SKEW);
+    }
+
+    private boolean mayBeCopy(Delivery delivery) {
+        return Objects.requireNonNull(delivery.connection.session).subscriptions.stream()
+                .anyMatch(subscription ->
+                        subscription.explains(delivery) && mayLackRoute(delivery.message, subscription));
+    }
+    /** Whether the publisher's gateway has been without metadata since before the subscription was granted. */
+    private boolean mayLackRoute(Message message, Subscription subscription) {
+        return hitPublisher(message, message.due(), storedBy(message), META_CUT)
+                && hitPublisher(
+                        message,
+                        Math.min(subscription.requested, message.due()),
+                        subscription.granted,
+                        META_CUT,
+                        GATEWAY_PAUSED);
+    }
+
+    private boolean mayLoseLease(int gateway, long from, long to) {
+        long without = faults.during(gateway, from - lease(), to, META_CUT, GATEWAY_PAUSED)
+                .mapToLong(fault -> fault.to() - fault.from())
+                .sum();
+        // The last renewal was before the fault, and the next one may have to find the leader.
+        return without > lease() / 3 && faults.hit(gateway, from, to, META_CUT, GATEWAY_PAUSED);
+    }
+
+    private boolean hitPublisher(Message message, long from, long to, Disturbance.Kind... kinds) {
+        return message.isDirect()
+                ? message.attempts.stream()
+                        .anyMatch(attempt -> faults.hit(attempt.connection().gateway, from, to, kinds))
+                : faults.hit(ANY, from, to, kinds);
+    }
+
+    private static long storedBy(Message message) {
+        long last = message.stored.isEmpty() ? message.due() : message.stored.get(message.stored.size() - 1);
+        return message.acknowledged == NEVER ? last + SECOND : Math.max(last, message.acknowledged);
+    }
+    /** The time without packets after which the server ends a connection [MQTT-3.1.2-24]. */
+    static long silence(Connection connection) {
+        return connection.client.keepAliveSeconds() * SECOND * 3 / 2;
+    }
+
+    long lease() {
+        return limits.lease().toNanos();
+    }
+}

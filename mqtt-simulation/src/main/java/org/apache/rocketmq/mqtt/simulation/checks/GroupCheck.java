@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+import org.apache.rocketmq.mqtt.simulation.history.Times;
+
+/** A shared group, an AMQP queue or a forward gets each message, and gives none out again that is acknowledged. */
+record GroupCheck(History history, Excuses excuses, Verdict verdict) {
+    static boolean isMember(Session session) {
+        return session.subscriptions.stream().anyMatch(subscription -> subscription.type == Subscription.Type.SHARED);
+    }
+
+    void run() {
+        history.sessions.stream()
+                .flatMap(session -> session.subscriptions.stream())
+                .filter(subscription -> subscription.type == Subscription.Type.SHARED)
+                .sorted(Comparator.comparingLong(subscription -> subscription.granted))
+                .collect(Collectors.groupingBy(subscription -> subscription.filter, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::check);
+    }
+
+    private void check(List<Subscription> members) {
+        Subscription founder = members.get(0);
+        String subject = switch (founder.session.client.protocol()) {
+            case AMQP -> "queue";
+            case HTTP -> "forward";
+            case MQTT3, MQTT5 -> "group";
+        };
+        boolean consumed = members.stream().anyMatch(member -> member.granted != NEVER && member.until() == NEVER);
+        Map<String, Delivery> previous = new HashMap<>();
+        for (Message message : history.messages) {
+            List<Delivery> deliveries = message.deliveries.stream()
+                    .filter(delivery -> members.stream().anyMatch(member -> member.explains(delivery)))
+                    .toList();
+            if (consumed && message.qos > 0 && message.expirySeconds == 0 && LossCheck.follows(message, founder)) {
+                verdict.await(
+                        subject + "-lost",
+                        deliveries.stream().anyMatch(delivery -> delivery.qos == 2 || delivery.acknowledged != NEVER),
+                        () -> excuses.groupLoss(message, members),
+                        () -> "No consumer of " + founder.filter + " could acknowledge " + message);
+            }
+            for (int i = 1; i < deliveries.size(); i++) {
+                repeat(subject, deliveries.get(i - 1), deliveries.get(i));
+            }
+            if (founder.filter.startsWith("$oshare/") && deliveries.size() == 1 && deliveries.get(0).qos == 1) {
+                Delivery later = deliveries.get(0);
+                Delivery earlier = previous.put(message.publisher + " " + message.qos + " " + message.topic, later);
+                if (earlier != null && OrderCheck.precedes(earlier.message, message)) {
+                    verdict.check(
+                            subject + "-out-of-order",
+                            earlier.at < later.at,
+                            () -> excuses.disorder(earlier, later),
+                            () -> earlier + ", after " + later);
+                }
+            }
+        }
+    }
+
+    private void repeat(String subject, Delivery first, Delivery second) {
+        // A member that reads late can see its copy after the member that got the message in its place.
+        boolean returned = first.qos < 2
+                && Stream.of(first, second)
+                        .anyMatch(delivery -> !delivery.isConfirmed() && delivery.connection.end != null);
+        verdict.check(
+                subject + (first.qos == 2 ? "-qos2-twice" : "-repeated"),
+                returned,
+                () -> excuses.repeat(first, second, true)
+                        .or(() -> first.qos == 2 ? Optional.empty() : excuses.heldUp(second)),
+                () -> second + ", although " + first.connection + " got it at " + Times.text(first.at));
+        if (subject.equals("queue") && first.message.stored.size() == 1) {
+            verdict.check(
+                    "queue-repeat-unmarked",
+                    first.dup || second.dup,
+                    () -> excuses.secondCopy(second),
+                    () -> second + " a second time, without `redelivered`");
+        }
+    }
+}

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+import org.apache.rocketmq.mqtt.simulation.history.Times;
+
+/** A subscription gets each message that is published after it: in the end if it lasts, and promptly without faults. */
+record LossCheck(History history, Excuses excuses, Verdict verdict) {
+    void run() {
+        for (Session session : history.sessions) {
+            for (Subscription subscription : session.subscriptions) {
+                for (Message message : history.messages) {
+                    if (subscription.type != Subscription.Type.SHARED && isOwed(message, subscription)) {
+                        check(message, subscription);
+                    }
+                }
+            }
+        }
+    }
+    /** When the cluster had certainly taken the message. */
+    static long published(Message message) {
+        return message.origin == Message.Origin.SERVICE || (message.isDirect() && message.qos > 0)
+                ? message.acknowledged
+                : message.firstStored();
+    }
+
+    static boolean isOwed(Message message, Subscription subscription) {
+        return message.sent < subscription.until() && follows(message, subscription);
+    }
+    /** Whether a matching message was published after the subscription began. */
+    static boolean follows(Message message, Subscription subscription) {
+        if (message.empty
+                || subscription.granted == NEVER
+                || published(message) == NEVER
+                || !subscription.matches(message)) {
+            return false;
+        }
+        if (message.origin == Message.Origin.WILL) {
+            return Math.min(message.attempts.get(0).connection().heard, message.firstStored()) > subscription.granted;
+        }
+        boolean pipelined =
+                message.isSentOnlyOn(subscription.connection) && subscription.granted < subscription.connection.ended;
+        return subscription.type == Subscription.Type.REPLAY
+                || message.sent > (pipelined ? subscription.requested : subscription.granted);
+    }
+
+    private void check(Message message, Subscription subscription) {
+        long arrived = arrival(message, subscription);
+        boolean kept = Math.min(message.qos, subscription.qos) > 0;
+        // A message of QoS 0 is only for the connection of its time.
+        List<Connection> connections = subscription.session.connections.stream()
+                .filter(connection -> kept || connection.accepted < message.sent)
+                .toList();
+        Supplier<Optional<Excuse>> excuse = () -> excuses.loss(message, subscription)
+                .or(() -> message.qos == 0 && message.isDirect() && message.deliveries.isEmpty()
+                        ? excuses.noService(
+                                message.attempts.get(0).connection(), true, message.sent, published(message) + SECOND)
+                        : Optional.empty());
+        if (message.expirySeconds == 0
+                && subscription.until() == NEVER
+                && (kept || connections.stream().anyMatch(connection -> connection.end == null))) {
+            verdict.await(
+                    kept ? "lost" : "lost-qos0",
+                    arrived != NEVER,
+                    excuse,
+                    () -> message + " never reached " + subscription);
+            if (arrived == NEVER) {
+                return;
+            }
+        } else if (message.expirySeconds == 0 && arrived == NEVER) {
+            gap(message, subscription, connections, excuse);
+        }
+        for (Connection connection : connections) {
+            long from = Math.max(Math.max(published(message), subscription.granted), connection.accepted);
+            long to = from + Checks.PROMPT;
+            boolean alive = message.expirySeconds == 0 || to < message.sent + message.expirySeconds * SECOND;
+            if (alive && to < Math.min(subscription.until(), history.now()) && connection.isReceiving(from, to)) {
+                verdict.check(
+                        "delivery-late",
+                        arrived <= to,
+                        () -> excuse.get().or(() -> excuses.delay(message, connection, from, to)),
+                        () -> message + " was due for " + subscription + " at " + Times.text(from) + ", and came at "
+                                + Times.text(arrived));
+                return;
+            }
+        }
+    }
+    /** A subscription that has ended may lack its last messages, but none before one that it got. */
+    private void gap(
+            Message message,
+            Subscription subscription,
+            List<Connection> connections,
+            Supplier<Optional<Excuse>> excuse) {
+        Optional<Delivery> later = subscription.session.deliveries.stream()
+                .filter(delivery -> !delivery.retained
+                        && delivery.at < subscription.until()
+                        && delivery.message.topic.equals(message.topic)
+                        && subscription.explains(delivery)
+                        && connections.contains(delivery.connection)
+                        && OrderCheck.precedes(message, delivery.message))
+                .findFirst();
+        verdict.check(
+                "skipped",
+                later.isEmpty(),
+                () -> excuse.get()
+                        .or(() -> later.flatMap(next -> {
+                            Delivery missing = new Delivery(message, next.connection, next.qos, NEVER);
+                            missing.subscriptionId = next.subscriptionId;
+                            return excuses.disorder(missing, next);
+                        })),
+                () -> message + " never reached " + subscription + ", but " + later.orElseThrow());
+    }
+
+    private static long arrival(Message message, Subscription subscription) {
+        for (Delivery delivery : message.deliveries) {
+            if (subscription.explains(delivery)) {
+                return delivery.at;
+            }
+        }
+        return NEVER;
+    }
+}

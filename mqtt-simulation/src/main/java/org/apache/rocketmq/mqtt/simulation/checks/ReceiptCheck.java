@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Receipt;
+
+/** The sender gets a receipt when a client acknowledges its message, and no receipt says what did not happen. */
+record ReceiptCheck(History history, Excuses excuses, Verdict verdict) {
+    void run() {
+        history.messages.stream().filter(message -> message.wantsReceipt).forEach(this::check);
+    }
+
+    private void check(Message message) {
+        for (Delivery delivery : message.deliveries) {
+            if (delivery.isConfirmed()) {
+                verdict.await(
+                        "receipt-missing",
+                        message.receipts.stream().anyMatch(receipt -> confirms(receipt, delivery)),
+                        () -> excuses.lostReceipt(delivery),
+                        () -> delivery + " and was acknowledged, but its receipts are " + message.receipts);
+            }
+        }
+        for (Receipt receipt : message.receipts) {
+            verdict.check(
+                    "false-receipt",
+                    !receipt.isAcknowledged()
+                            || message.deliveries.stream()
+                                    .anyMatch(delivery ->
+                                            confirms(receipt, delivery) && delivery.acknowledged < receipt.at()),
+                    () -> message + " has a receipt of " + receipt.client() + ", which had not acknowledged it");
+        }
+    }
+
+    private static boolean confirms(Receipt receipt, Delivery delivery) {
+        return receipt.isAcknowledged() && receipt.client().equals(delivery.connection.client.name());
+    }
+}

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.List;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+
+/** A client gets only messages that match a subscription of their time, with its QoS, and before they expire. */
+record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
+    void run() {
+        history.sessions.forEach(session -> session.deliveries.forEach(delivery -> check(session, delivery)));
+    }
+
+    private void check(Session session, Delivery delivery) {
+        Message message = delivery.message;
+        List<Subscription> matching = session.subscriptions.stream()
+                .filter(subscription -> subscription.explains(delivery)
+                        && subscription.requested < delivery.at
+                        && !endedBefore(subscription, message))
+                .toList();
+        verdict.check("not-subscribed", !matching.isEmpty(), () -> delivery + " without a subscription");
+        if (matching.isEmpty()) {
+            return;
+        }
+        verdict.check(
+                "older-than-subscription",
+                message.retain || matching.stream().anyMatch(subscription -> !beganAfter(subscription, message)),
+                () -> excuses.olderMessage(message),
+                () -> delivery + ", although it is older than " + matching.get(0));
+        verdict.check(
+                "wrong-qos",
+                matching.stream()
+                        .anyMatch(subscription -> subscription.type == Subscription.Type.PRIVATE
+                                || !session.client.isMqtt()
+                                || delivery.qos == Math.min(message.qos, subscription.qos)),
+                () -> delivery + " for " + matching.get(0));
+        long expired = LossCheck.published(message) + message.expirySeconds * SECOND + Checks.PROMPT;
+        if (message.expirySeconds > 0
+                && !delivery.dup
+                && message.stored.size() == 1
+                && delivery.connection.reads(delivery.at, delivery.at)) {
+            verdict.check(
+                    "expired",
+                    delivery.at < expired,
+                    () -> excuses.clocks(delivery.at).or(() -> excuses.heldUp(delivery)),
+                    () -> delivery + ", after its lifetime of " + message.expirySeconds + " s");
+        }
+    }
+
+    private static boolean endedBefore(Subscription subscription, Message message) {
+        return message.sent > subscription.cancelled
+                || (message.isDirect()
+                        && message.attempts.size() == 1
+                        && message.sent > subscription.cancelRequested
+                        && subscription.cancelled < message.attempts.get(0).connection().ended
+                        && message.attempts.get(0).connection().session == subscription.session);
+    }
+
+    private static boolean beganAfter(Subscription subscription, Message message) {
+        if (subscription.type != Subscription.Type.PLAIN || !message.isDirect() || message.stored.size() > 1) {
+            return false;
+        }
+        return message.acknowledged < subscription.requested
+                || (message.isSentOnlyOn(subscription.connection)
+                        && message.sent < subscription.requested
+                        && LossCheck.published(message) < subscription.connection.ended);
+    }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Times;
+
+/** A will is published in time if its connection ends without DISCONNECT [MQTT-3.1.2-8], and otherwise never. */
+record WillCheck(History history, Excuses excuses, Verdict verdict) {
+    /** The manual's second until wills begin, and the time to store one. */
+    private static final long MARGIN = SECOND * 3 / 2;
+
+    void run() {
+        for (Connection connection : history.connections) {
+            if (connection.will != null && connection.accepted != NEVER) {
+                check(connection, connection.will);
+            }
+        }
+    }
+
+    private void check(Connection connection, Message will) {
+        long stored = will.firstStored();
+        Supplier<String> published = () -> "The " + will + " was published at " + Times.text(stored) + "; " + connection
+                + (connection.end == null
+                        ? " is alive"
+                        : " ended (" + connection.end + ") at " + Times.text(connection.ended));
+        if (connection.end == null) {
+            verdict.await("false-will", stored == NEVER, Optional::empty, published);
+            return;
+        }
+        if (connection.end == Connection.End.DISCONNECTED) {
+            // The next CONNECT can overtake the DISCONNECT.
+            if (connection.next == null || connection.next.opened > connection.ended + SECOND / 2) {
+                verdict.check("false-will", stored == NEVER, () -> excuses.endUnseen(connection), published);
+            }
+            return;
+        }
+        long delay = Math.min(connection.client.willDelaySeconds(), connection.client.sessionSeconds()) * SECOND;
+        long earliest = (connection.end == Connection.End.CLOSED
+                        ? connection.ended
+                        : Math.min(connection.heard, connection.ended))
+                + delay
+                - SECOND / 2;
+        long returned = returned(connection);
+        Supplier<Optional<Excuse>> early =
+                () -> excuses.endUnseen(connection).or(() -> delay > 0 ? excuses.clocks(stored) : Optional.empty());
+        verdict.check("will-early", stored > earliest, early, published);
+        long due = noticed(connection, returned) + delay + MARGIN;
+        if (delay > 0 && returned < earliest) {
+            verdict.check(
+                    "false-will", stored == NEVER, early, () -> published.get() + ", and was back within the delay");
+        } else if (delay == 0 || connection.next == null || connection.next.opened > due) {
+            // A delayed will that a fault holds up is cancelled when its client returns.
+            verdict.await(
+                    "will-missing",
+                    stored != NEVER,
+                    () -> delay == 0 ? Optional.empty() : excuses.lateWill(connection, due),
+                    published);
+            if (stored != NEVER) {
+                verdict.check(
+                        "will-late",
+                        stored <= due,
+                        () -> excuses.lateWill(connection, due),
+                        () -> published.get() + ", so it was due at " + Times.text(due));
+            }
+        }
+    }
+    /** The latest time at which the cluster knows that the connection has ended. */
+    private long noticed(Connection connection, long returned) {
+        long seen = switch (Objects.requireNonNull(connection.end)) {
+            case SILENT -> Math.min(returned, connection.ended + Excuses.silence(connection));
+            case REPLACED -> returned;
+            default -> connection.ended;
+        };
+        return excuses.crashOf(connection, seen + MARGIN)
+                .map(crash -> Math.max(connection.gateway == ANY ? seen : 0, crash.from() + excuses.lease()))
+                .orElse(seen);
+    }
+
+    private static long returned(Connection connection) {
+        Connection next = connection.next;
+        while (next != null && next.accepted == NEVER) {
+            next = next.next;
+        }
+        return next == null ? NEVER : next.accepted;
+    }
+}

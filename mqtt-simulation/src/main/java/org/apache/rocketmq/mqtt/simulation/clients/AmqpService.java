@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.impl.AMQCommand;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+import org.apache.rocketmq.mqtt.simulation.history.Session;
+import org.apache.rocketmq.mqtt.simulation.history.Subscription;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A service that publishes with confirms, and consumes durable queues. The filter {@code $share/QUEUE/FILTER} stands for
+ * a queue with one binding. It does not repeat unconfirmed messages.
+ */
+final class AmqpService extends Client<AmqpLink> {
+    private static final String EXCHANGE = "amq.topic";
+
+    private record Unconfirmed(Message message, Request request) {}
+
+    private final Set<String> wanted = new LinkedHashSet<>();
+    // valid for connection
+    private final SortedMap<Long, Unconfirmed> unconfirmed = new TreeMap<>();
+    private long published;
+    private @Nullable Session session;
+
+    AmqpService(Environment environment, Profile profile) {
+        super(environment, profile);
+    }
+
+    @Override
+    AmqpLink open(int choice) {
+        int gateway = choice % environment.endpoints().amqp().size();
+        AmqpLink link = new AmqpLink(
+                environment,
+                environment.history().newConnection(profile, gateway),
+                this::opened,
+                this::receive,
+                this::lost);
+        link.open(environment.endpoints().amqp().get(gateway), AmqpLink.newFrameDecoder());
+        return link;
+    }
+
+    @Override
+    void ended() {
+        if (session != null) {
+            session.ended = environment.now();
+            session = null;
+        }
+        unconfirmed.clear();
+        published = 0;
+    }
+
+    @Override
+    void publish(Content content) {
+        whenReady(link -> {
+            for (String topic : content.topics()) {
+                Message message =
+                        content.newMessage(environment.history(), Message.Origin.CLIENT, profile.name(), topic);
+                message.attempt(link.connection, environment.now());
+                unconfirmed.put(
+                        ++published,
+                        new Unconfirmed(message, link.connection.ask("basic.publish", false, environment.now())));
+                environment.note(profile, "publishes m" + message.number + "; " + topic);
+                link.publish(EXCHANGE, key(topic), message.payload());
+            }
+        });
+    }
+
+    @Override
+    void subscribe(String filter, int qos, Runnable onGranted) {
+        whenReady(link -> {
+            if (wanted.add(filter)) {
+                consume(link, filter, onGranted);
+            }
+        });
+    }
+
+    private void opened(AmqpLink link) {
+        link.connection.accepted = environment.now();
+        session = environment.history().newSession(profile);
+        session.attach(link.connection);
+        wanted.forEach(filter -> consume(link, filter, () -> {}));
+        proceed();
+    }
+
+    private void consume(AmqpLink link, String filter, Runnable onBound) {
+        Subscription subscription =
+                Objects.requireNonNull(session).subscribe(filter, 1, link.connection, environment.now());
+        String[] parts = filter.split("/", 3);
+        Runnable bound = () -> {
+            subscription.granted = environment.now();
+            onBound.run();
+            link.call(
+                    new AMQP.Basic.Consume.Builder()
+                            .queue(parts[1])
+                            .consumerTag(Integer.toString(subscription.id))
+                            .build(),
+                    true,
+                    () -> {});
+        };
+        link.call(
+                new AMQP.Queue.Declare.Builder().queue(parts[1]).durable().build(),
+                true,
+                () -> link.call(
+                        new AMQP.Queue.Bind.Builder()
+                                .queue(parts[1])
+                                .exchange(EXCHANGE)
+                                .routingKey(key(parts[2]))
+                                .build(),
+                        true,
+                        bound));
+    }
+
+    private void receive(AmqpLink link, AMQCommand command) {
+        if (command.getMethod() instanceof AMQP.Basic.Ack ack) {
+            confirm(ack.getDeliveryTag(), ack.getMultiple(), true);
+        } else if (command.getMethod() instanceof AMQP.Basic.Nack nack) {
+            confirm(nack.getDeliveryTag(), nack.getMultiple(), false);
+        } else {
+            deliver(link, (AMQP.Basic.Deliver) command.getMethod(), command.getContentBody());
+        }
+    }
+
+    private void confirm(long tag, boolean multiple, boolean stored) {
+        SortedMap<Long, Unconfirmed> answered = unconfirmed.subMap(multiple ? 0 : tag, tag + 1);
+        for (Unconfirmed entry : answered.values()) {
+            entry.request().answer(environment.now());
+            entry.request().refused = !stored;
+            entry.message().acknowledged = stored ? environment.now() : NEVER;
+        }
+        answered.clear();
+    }
+
+    private void deliver(AmqpLink link, AMQP.Basic.Deliver deliver, byte[] body) {
+        Optional<Delivery> delivery = environment
+                .identify(link.connection, deliver.getRoutingKey().replace('.', '/'), body)
+                .map(message -> new Delivery(message, link.connection, 1, environment.now()));
+        delivery.ifPresent(arrival -> {
+            arrival.dup = deliver.getRedelivered();
+            environment.note(profile, "has m" + arrival.message.number + (arrival.dup ? "; redelivered" : ";"));
+            Objects.requireNonNull(session).add(arrival);
+        });
+        acknowledgements.send(deliver.getDeliveryTag(), 1, () -> {
+            delivery.ifPresent(arrival -> arrival.acknowledged = environment.now());
+            link.acknowledge(deliver.getDeliveryTag());
+        });
+    }
+
+    private static String key(String filter) {
+        return filter.replace('/', '.').replace('+', '*');
+    }
+}

@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The producer of a backend service. */
+@FunctionalInterface
+public interface Backend {
+    /** Sends to one queue of a RocketMQ topic. Completes on SEND_OK, and fails otherwise. */
+    CompletionStage<?> send(String topic, Map<String, String> properties, byte[] body);
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.net.Sockets;
+
+/** Owns the clients of a run, and performs their actions on the loop of their process. */
+public final class Clients {
+    private final Environment environment;
+    private final Service service;
+    private final Map<String, Client<?>> clients = new LinkedHashMap<>();
+    /** @param process must not be paused or crashed, and its clock must be right */
+    public Clients(SimProcess process, Sockets sockets, Endpoints endpoints, Backend backend) {
+        environment = new Environment(process, sockets, endpoints, new History(process.world()::nanos));
+        service = new Service(environment, backend);
+    }
+
+    public History history() {
+        return environment.history();
+    }
+
+    public void perform(Action action) {
+        environment.process().loop().execute(() -> run(action));
+    }
+    /** Ends all absences. Then a new client at each address subscribes to a new filter, and publishes to all of them. */
+    public void calm() {
+        history().calm = environment.now();
+        environment.process().loop().execute(() -> clients.values().forEach(Client::connect));
+        int addresses = environment.endpoints().gateways().size()
+                + environment.endpoints().fronts().size();
+        for (int address = 0; address < addresses; address++) {
+            Profile probe = Profile.of("probe" + address, Profile.Protocol.MQTT5, address, 0);
+            Content content =
+                    new Content(List.of("a/probe", "b/probe", "a/x/" + address % 2), 1, Content.Option.NONE, 0);
+            perform(new Action.Subscribe(probe, "+/probe", 1, List.of(new Action.Publish(probe, content))));
+        }
+    }
+
+    private void run(Action action) {
+        if (action instanceof Action.Connect connect) {
+            client(connect.client()).connect();
+        } else if (action instanceof Action.Leave leave) {
+            client(leave.client()).leave(leave);
+        } else if (action instanceof Action.Subscribe subscribe) {
+            client(subscribe.client())
+                    .subscribe(
+                            subscribe.filter(),
+                            subscribe.qos(),
+                            () -> subscribe.then().forEach(this::perform));
+        } else if (action instanceof Action.Unsubscribe unsubscribe) {
+            ((Device) client(unsubscribe.client())).unsubscribe(unsubscribe.filter());
+        } else if (action instanceof Action.Publish publish) {
+            client(publish.client()).publish(publish.content());
+        } else if (action instanceof Action.Stall stall) {
+            client(stall.client()).stall(stall);
+        } else if (action instanceof Action.Send send) {
+            service.send(send.content());
+        } else {
+            ((Action.Together) action).actions().forEach(this::run);
+        }
+    }
+
+    private Client<?> client(Profile profile) {
+        return clients.computeIfAbsent(profile.name(), name -> {
+            Client<?> client = profile.protocol() == Profile.Protocol.AMQP
+                    ? new AmqpService(environment, profile)
+                    : new Device(environment, profile);
+            client.connect();
+            return client;
+        });
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+
+/** What to publish: one message for each topic, without waiting for answers. */
+public record Content(List<String> topics, int qos, Option option, int amount) {
+    public enum Option {
+        NONE,
+        RETAIN,
+        CLEAR_RETAINED,
+        RECEIPT,
+        /** The amount is in seconds. */
+        EXPIRY,
+        /** The amount is in seconds. */
+        DELAY,
+        /** The amount is in bytes. */
+        PADDING
+    }
+
+    public static Content of(String topic, int qos) {
+        return new Content(List.of(topic), qos, Option.NONE, 0);
+    }
+
+    Message newMessage(History history, Message.Origin origin, String publisher, String topic) {
+        Message message = history.newMessage(origin, publisher, topic, qos);
+        message.empty = option == Option.CLEAR_RETAINED;
+        message.retain = option == Option.RETAIN || message.empty;
+        message.wantsReceipt = option == Option.RECEIPT;
+        message.expirySeconds = option == Option.EXPIRY ? amount : 0;
+        message.delaySeconds = option == Option.DELAY ? amount : 0;
+        message.padding = option == Option.PADDING ? amount : 0;
+        return message;
+    }
+
+    Stream<Content> halves() {
+        int size = topics.size();
+        return size == 1
+                ? Stream.empty()
+                : Stream.of(topics.subList(0, size / 2), topics.subList(size / 2, size))
+                        .map(half -> new Content(half, qos, option, amount));
+    }
+
+    @Override
+    public String toString() {
+        return String.join(", ", topics) + " with QoS " + qos + (option == Option.NONE ? "" : ", " + option)
+                + (amount == 0 ? "" : " " + amount);
+    }
+}

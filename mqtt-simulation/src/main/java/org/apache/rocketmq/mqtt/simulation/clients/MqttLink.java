@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BiConsumer;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+
+/** One MQTT connection. It sends CONNECT and PINGREQ, and passes other packets on until its client leaves it. */
+final class MqttLink extends Link<MqttMessage> {
+    private final BiConsumer<MqttLink, MqttMessage> onPacket;
+    private final Queue<Request> pings = new ArrayDeque<>();
+
+    MqttLink(
+            Environment environment,
+            Connection connection,
+            BiConsumer<MqttLink, MqttMessage> onPacket,
+            Runnable onLost) {
+        super(MqttMessage.class, environment, connection, onLost);
+        this.onPacket = onPacket;
+    }
+
+    @Override
+    void greet() {
+        send(Packets.connect(connection.client, connection.will));
+    }
+
+    @Override
+    void keepAlive() {
+        long now = environment.now();
+        Request oldest = pings.peek();
+        if (oldest != null
+                && now - oldest.sent > connection.client.keepAliveSeconds() * SECOND * 9 / 10
+                && connection.reads(oldest.sent, now)) {
+            lose("no PINGRESP");
+        } else {
+            ping();
+        }
+    }
+
+    void ping() {
+        pings.add(connection.ask("PINGREQ", false, environment.now()));
+        write(MqttMessage.PINGREQ);
+    }
+
+    @Override
+    void disconnect() {
+        send(MqttMessage.DISCONNECT);
+    }
+
+    void send(MqttMessage packet) {
+        environment.note(connection.client, "sends " + Packets.describe(packet));
+        write(packet);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, MqttMessage packet) {
+        if (packet.decoderResult().isFailure()) {
+            throw new IllegalStateException("a malformed packet: " + packet.decoderResult());
+        }
+        MqttMessageType type = packet.fixedHeader().messageType();
+        if (type == MqttMessageType.PINGRESP) {
+            pings.remove().answer(environment.now());
+        } else if (type == MqttMessageType.DISCONNECT
+                || (type == MqttMessageType.CONNACK && Packets.reasonCode(packet) != 0)) {
+            lose(Packets.describe(packet));
+        } else if (connection.end == null) {
+            environment.note(connection.client, "gets " + Packets.describe(packet));
+            onPacket.accept(this, packet);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.clients;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+
+/** A backend service that sends one message at a time, and does not repeat one that fails. */
+final class Service {
+    private final Environment environment;
+    private final Backend backend;
+    private CompletionStage<?> last = CompletableFuture.completedFuture(true);
+
+    Service(Environment environment, Backend backend) {
+        this.environment = environment;
+        this.backend = backend;
+    }
+
+    void send(Content content) {
+        for (String topic : content.topics()) {
+            last = last.thenCompose(
+                    done -> store(content.newMessage(environment.history(), Message.Origin.SERVICE, "service", topic)));
+        }
+    }
+
+    private CompletionStage<Long> store(Message message) {
+        Map<String, String> properties = new LinkedHashMap<>();
+        properties.put("originMqttTopic", message.topic);
+        properties.put("qosLevel", Integer.toString(message.qos));
+        if (message.wantsReceipt) {
+            properties.put("mqttReceipt", Integer.toString(message.number));
+        }
+        message.sent = environment.now();
+        environment.process().world().note("service sends m" + message.number + "; " + message.topic);
+        return backend.send(message.topic.substring(0, message.topic.indexOf('/')), properties, message.payload())
+                .handle((result, failure) -> message.acknowledged = failure == null ? environment.now() : NEVER);
+    }
+}

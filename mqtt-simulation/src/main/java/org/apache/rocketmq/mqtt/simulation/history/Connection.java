@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.history;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a client to connect, and the connection that resulted. */
+public final class Connection {
+    /** The client does not know its gateway, as behind a front. */
+    public static final int UNKNOWN_GATEWAY = -1;
+
+    public enum End {
+        /** The client sent DISCONNECT. */
+        DISCONNECTED,
+        /** The client closed its socket without DISCONNECT. */
+        CLOSED,
+        /** The client's link died; the socket stays open. */
+        SILENT,
+        /** The client connected again, and left the socket open. */
+        REPLACED,
+        /** The server refused or closed the connection, or did not answer. */
+        LOST
+    }
+    /** A time in which the client held back acknowledgements, and perhaps did not read either. */
+    public record Stall(long from, long to, boolean reads) {}
+
+    public final Profile client;
+    public final int gateway;
+    public final long opened;
+    public final List<Request> requests = new ArrayList<>();
+    public final List<Stall> stalls = new ArrayList<>();
+    public @Nullable Message will;
+    public @Nullable Session session;
+    /** The client's next attempt. */
+    public @Nullable Connection next;
+
+    public long accepted = NEVER;
+    public boolean sessionPresent;
+    /** The server has answered a packet of this time, so it has read all earlier ones. */
+    public long heard;
+    /** When the client stopped using it. */
+    public long ended = NEVER;
+
+    public @Nullable End end;
+    public String reason = "no reason";
+
+    Connection(Profile client, int gateway, long opened) {
+        this.client = client;
+        this.gateway = gateway;
+        this.opened = opened;
+        this.heard = opened;
+    }
+
+    public Request ask(String packet, boolean needsMetadata, long now) {
+        Request request = new Request(this, packet, needsMetadata, now);
+        requests.add(request);
+        return request;
+    }
+
+    public void end(End how, long now) {
+        if (end == null) {
+            end = how;
+            ended = now;
+        }
+    }
+
+    public boolean isStalled(long from, long to) {
+        return stalls.stream().anyMatch(stall -> stall.from() <= to && stall.to() >= from);
+    }
+
+    public boolean reads(long from, long to) {
+        return stalls.stream().noneMatch(stall -> !stall.reads() && stall.from() <= to && stall.to() >= from);
+    }
+    /** Whether the client was connected, read and acknowledged during this whole time. */
+    public boolean isReceiving(long from, long to) {
+        return accepted <= from && ended > to && !isStalled(from, to);
+    }
+
+    @Override
+    public String toString() {
+        return client.name() + " (connection of " + Times.text(opened) + " to "
+                + (gateway == UNKNOWN_GATEWAY ? "the front" : "gateway index " + gateway) + ")";
+    }
+}

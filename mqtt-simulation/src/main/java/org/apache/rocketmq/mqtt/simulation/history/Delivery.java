@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.history;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+/** One arrival of a message at a client. A repeated PUBLISH of QoS 2 before its PUBREL is none. */
+public final class Delivery {
+    public final Message message;
+    public final Connection connection;
+    public final int qos;
+    public final long at;
+    public int packetId;
+    public int subscriptionId;
+    public boolean dup;
+    public boolean retained;
+    /** When the client wrote PUBACK or PUBREC on the same connection. */
+    public long acknowledged = NEVER;
+
+    public Delivery(Message message, Connection connection, int qos, long at) {
+        this.message = message;
+        this.connection = connection;
+        this.qos = qos;
+        this.at = at;
+    }
+    /** Whether the server has certainly read the acknowledgement. */
+    public boolean isConfirmed() {
+        return acknowledged < connection.heard;
+    }
+
+    @Override
+    public String toString() {
+        return message + " reached " + connection + " at " + Times.text(at) + " with QoS " + qos;
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.history;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** All messages, connections and sessions of a run, in the order of their creation. */
+public final class History {
+    private static final Pattern NUMBER = Pattern.compile("m(\\d{1,6});");
+    public final List<Message> messages = new ArrayList<>();
+    public final List<Connection> connections = new ArrayList<>();
+    public final List<Session> sessions = new ArrayList<>();
+    /** Breaches of the protocol that a client saw in a single packet. */
+    public final List<String> protocolErrors = new ArrayList<>();
+    /** When the faults and the steps were over. */
+    public long calm = NEVER;
+
+    private final LongSupplier clock;
+    private long last;
+
+    public History(LongSupplier clock) {
+        this.clock = clock;
+    }
+    /** No two results are equal, so that times also give the order of events. */
+    public long now() {
+        last = Math.max(last + 1, clock.getAsLong());
+        return last;
+    }
+
+    public Message newMessage(Message.Origin origin, String publisher, String topic, int qos) {
+        Message message = new Message(messages.size(), origin, publisher, topic, qos);
+        messages.add(message);
+        return message;
+    }
+
+    public Connection newConnection(Profile client, int gateway) {
+        Connection connection = new Connection(client, gateway, now());
+        for (Connection earlier : connections) {
+            if (earlier.next == null && earlier.client.equals(client)) {
+                earlier.next = connection;
+            }
+        }
+        connections.add(connection);
+        return connection;
+    }
+
+    public Session newSession(Profile client) {
+        Session session = new Session(client);
+        sessions.add(session);
+        return session;
+    }
+    /** The message whose number is at the start of a payload. */
+    public Optional<Message> find(byte[] payload) {
+        Matcher number = NUMBER.matcher(new String(payload, 0, Math.min(8, payload.length), StandardCharsets.US_ASCII));
+        return number.lookingAt()
+                ? Optional.of(Integer.parseInt(number.group(1)))
+                        .filter(index -> index < messages.size())
+                        .map(messages::get)
+                : Optional.empty();
+    }
+    /** A broker has stored a message. Consumers tell those of devices and receipts by their tag. */
+    public void stored(Map<String, String> properties, byte[] body) {
+        if ("MQTT_COMMON".equals(properties.get("TAGS"))) {
+            find(body).ifPresent(message -> message.stored.add(now()));
+        } else if ("receipt".equals(properties.get("TAGS"))) {
+            String json = new String(body, StandardCharsets.UTF_8);
+            messages.get(Integer.parseInt(field(json, "reference")))
+                    .receipts
+                    .add(new Receipt(field(json, "client"), field(json, "result"), now()));
+        }
+    }
+
+    private static String field(String json, String name) {
+        Matcher value = Pattern.compile('"' + name + "\": ?\"([^\"]*)").matcher(json);
+        return value.find() ? value.group(1) : "";
+    }
+
+    public void destroyed(byte[] body) {
+        find(body).ifPresent(message -> message.destroyed++);
+    }
+
+    public void entryDestroyed(byte[] body) {
+        find(body).ifPresent(message -> message.entryDestroyed = now());
+    }
+}

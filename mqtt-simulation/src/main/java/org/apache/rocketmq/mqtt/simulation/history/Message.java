@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.history;
+
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** One application message. Its payload begins with its number. */
+public final class Message {
+    public enum Origin {
+        CLIENT,
+        WILL,
+        SERVICE
+    }
+
+    public record Attempt(Connection connection, long at) {}
+
+    public final int number;
+    public final Origin origin;
+    public final String publisher;
+    public final String topic;
+    public final int qos;
+    public final List<Attempt> attempts = new ArrayList<>();
+    public final List<Delivery> deliveries = new ArrayList<>();
+    public final List<Receipt> receipts = new ArrayList<>();
+    /** When brokers stored it for consumers of the parent topic. */
+    public final List<Long> stored = new ArrayList<>();
+
+    public boolean retain;
+    /** An empty message removes a retained one. It has no number on the wire, so its deliveries are unknown. */
+    public boolean empty;
+
+    public boolean wantsReceipt;
+    public int expirySeconds;
+    public int delaySeconds;
+    public int padding;
+    public long sent = NEVER;
+    public long acknowledged = NEVER;
+    /** How many stored copies a broker has lost. */
+    public int destroyed;
+    /** When a broker lost an entry that added it to light queues. */
+    public long entryDestroyed = NEVER;
+
+    Message(int number, Origin origin, String publisher, String topic, int qos) {
+        this.number = number;
+        this.origin = origin;
+        this.publisher = publisher;
+        this.topic = topic;
+        this.qos = qos;
+    }
+
+    public void attempt(Connection connection, long now) {
+        attempts.add(new Attempt(connection, now));
+        sent = Math.min(sent, now);
+    }
+
+    public byte[] payload() {
+        return empty ? new byte[0] : ("m" + number + ";" + ".".repeat(padding)).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    public boolean isSentOnlyOn(Connection connection) {
+        return attempts.size() == 1 && attempts.get(0).connection() == connection;
+    }
+    /** Whether its client published it for immediate delivery. */
+    public boolean isDirect() {
+        return origin == Origin.CLIENT && delaySeconds == 0;
+    }
+
+    public boolean isPrivate() {
+        return topic.contains("/p2p/");
+    }
+
+    public long firstStored() {
+        return stored.isEmpty() ? NEVER : stored.get(0);
+    }
+    /** The earliest time at which it can be published. */
+    public long due() {
+        return sent + delaySeconds * SECOND;
+    }
+
+    @Override
+    public String toString() {
+        return (origin == Origin.WILL ? "will m" : "m") + number + " (" + publisher + " to " + topic + ", QoS " + qos
+                + ", sent at " + Times.text(sent) + ")";
+    }
+}

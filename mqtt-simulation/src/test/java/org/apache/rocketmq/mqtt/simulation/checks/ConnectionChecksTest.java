@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.history.Request;
+import org.junit.jupiter.api.Test;
+
+class ConnectionChecksTest {
+    private final Story story = new Story();
+
+    @Test
+    void excusesALostConnectionOnlyAtTheFailedGateway() {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(GATEWAY_CRASHED, 0, 5);
+        client.end(End.LOST, story.history.now());
+        assertThat(story.findings()).containsExactly("connection-lost", "not-connected");
+    }
+
+    @Test
+    void wantsAnswers() {
+        Request request = story.publisher.ask("PUBLISH", false, story.history.now());
+        assertThat(story.findings()).containsExactly("unanswered");
+        request.answer(story.history.now());
+        request.refused = true;
+        assertThat(story.findings()).containsExactly("refused");
+    }
+
+    @Test
+    void wantsPublishesToContinueWithoutMetadata() {
+        Connection client = story.subscriber("a/+", 1);
+        story.fault(META_CUT, ANY, 10);
+        Request subscribe = client.ask("SUBSCRIBE", true, story.history.now());
+        story.pass(4);
+        subscribe.answer(story.history.now());
+        assertThat(story.findings()).isEmpty();
+        Request publish = client.ask("PUBLISH", false, story.history.now());
+        story.pass(4);
+        publish.answer(story.history.now());
+        assertThat(story.findings()).containsExactly("answer-late");
+    }
+
+    @Test
+    void findsASecondConnection() {
+        Connection client = story.subscriber("a/+", 1);
+        story.reconnect(client, End.REPLACED, 0);
+        story.pass(2);
+        assertThat(story.findings()).isEmpty();
+        story.ping(client);
+        assertThat(story.findings()).containsExactly("two-connections");
+    }
+
+    @Test
+    void findsALostSession() {
+        Connection client = story.subscriber("a/+", 1);
+        story.reconnect(client, End.CLOSED, 1).sessionPresent = false;
+        assertThat(story.findings()).containsExactly("session-lost");
+    }
+
+    @Test
+    void findsASessionAfterItsExpiry() {
+        story.reconnect(story.connect(Profile.of("brief", Profile.Protocol.MQTT5, 1, 8)), End.CLOSED, 20);
+        assertThat(story.findings()).containsExactly("session-kept");
+    }
+
+    @Test
+    void wantsAWillOnce() {
+        Connection client = withWill(0);
+        story.reconnect(client, End.CLOSED, 0);
+        assertThat(story.findings()).containsExactly("will-missing");
+        publishWill(client);
+        assertThat(story.findings()).isEmpty();
+        publishWill(client);
+        assertThat(story.findings()).containsExactly("will-twice");
+    }
+
+    @Test
+    void wantsAWillWithinTheLeaseAfterACrash() {
+        Connection early = withWill(0);
+        Connection late = withWill(0);
+        story.fault(GATEWAY_CRASHED, 1, 30);
+        story.reconnect(early, End.LOST, 0);
+        story.reconnect(late, End.LOST, 10);
+        publishWill(early);
+        assertThat(story.findings()).containsExactly("will-missing");
+        story.pass(3);
+        publishWill(late);
+        assertThat(story.findings()).containsExactly("will-late");
+    }
+
+    @Test
+    void findsAWillAfterDisconnect() {
+        Connection client = withWill(0);
+        story.reconnect(client, End.DISCONNECTED, 1);
+        publishWill(client);
+        assertThat(story.findings()).containsExactly("false-will");
+    }
+
+    @Test
+    void findsADelayedWillOfAClientThatIsBack() {
+        Connection client = withWill(10);
+        story.reconnect(client, End.CLOSED, 1);
+        assertThat(story.findings()).isEmpty();
+        publishWill(client);
+        assertThat(story.findings()).containsExactly("will-early", "false-will");
+    }
+
+    private Connection withWill(int delaySeconds) {
+        String name = "c" + story.history.sessions.size();
+        Connection connection =
+                story.connect(new Profile(name, Profile.Protocol.MQTT5, 1, Profile.LASTING, 10, 10, 1, delaySeconds));
+        connection.will = story.history.newMessage(Message.Origin.WILL, name, "a/will", 1);
+        connection.will.attempt(connection, connection.opened);
+        return connection;
+    }
+
+    private void publishWill(Connection connection) {
+        story.store(Objects.requireNonNull(connection.will));
+    }
+}

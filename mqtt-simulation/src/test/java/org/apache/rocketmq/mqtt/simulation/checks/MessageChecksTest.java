@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.checks;
+
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.ANY;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.BROKER_FAILED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
+import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Objects;
+import org.apache.rocketmq.mqtt.simulation.history.Connection;
+import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
+import org.apache.rocketmq.mqtt.simulation.history.Delivery;
+import org.apache.rocketmq.mqtt.simulation.history.Message;
+import org.apache.rocketmq.mqtt.simulation.history.Profile;
+import org.apache.rocketmq.mqtt.simulation.history.Receipt;
+import org.junit.jupiter.api.Test;
+
+class MessageChecksTest {
+    private final Story story = new Story();
+
+    @Test
+    void waitsForAnAcknowledgedMessage() {
+        Connection client = story.subscriber("a/+", 1);
+        story.history.calm = story.history.now();
+        story.pass(5);
+        Message message = story.publish("a/1", 1);
+        assertThat(story.findings()).containsExactly("lost");
+        assertThat(story.checks.isSettled()).isFalse();
+        story.deliver(message, client);
+        assertThat(story.findings()).isEmpty();
+        assertThat(story.checks.isSettled()).isTrue();
+    }
+
+    @Test
+    void excusesOnlyTheLossOfADestroyedMessage() {
+        story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.fault(BROKER_FAILED, ANY, 5);
+        assertThat(story.findings()).containsExactly("lost");
+        story.history.destroyed(message.payload());
+        assertThat(story.findings()).isEmpty();
+        assertThat(story.checks.judge().counts())
+                .containsEntry("lost judged", 1L)
+                .containsEntry("lost excused: BROKER_LOST_MESSAGE", 1L);
+    }
+
+    @Test
+    void owesQos0OnlyToTheConnectionOfItsTime() {
+        Connection client = story.subscriber("a/+", 1);
+        story.publish("a/1", 0);
+        assertThat(story.findings()).containsExactly("lost-qos0");
+        story.reconnect(client, End.CLOSED, 0);
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void findsAGapInASessionThatHasEnded() {
+        Connection client = story.subscriber("a/+", 1);
+        story.publish("a/1", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client);
+        Story.session(client).ended = story.history.now();
+        assertThat(story.findings()).containsExactly("skipped");
+    }
+
+    @Test
+    void findsALateDelivery() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.pass(4);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("delivery-late");
+    }
+
+    @Test
+    void owesOldMessagesToAReplay() {
+        story.publish("a/1", 1);
+        story.subscriber("a/#", 1);
+        assertThat(story.findings()).isEmpty();
+        story.subscriber("$s/earliest/a/#", 1);
+        assertThat(story.findings()).containsExactly("lost");
+    }
+
+    @Test
+    void excusesARepeatAfterACrashOfTheOwnGateway() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client);
+        story.fault(GATEWAY_CRASHED, 0, 5);
+        story.deliver(message, story.reconnect(client, End.CLOSED, 0));
+        assertThat(story.findings()).containsExactly("repeated");
+        Message next = story.publish("a/2", 1);
+        Connection second = Objects.requireNonNull(client.next);
+        story.deliver(next, second);
+        story.fault(GATEWAY_CRASHED, 2, 5);
+        story.deliver(next, story.reconnect(second, End.LOST, 0));
+        assertThat(story.checks.judge().counts()).containsEntry("repeated excused: GATEWAY_AWAY", 1L);
+    }
+
+    @Test
+    void findsARepeatFromLongBeforeACrash() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client);
+        story.pass(4);
+        story.fault(GATEWAY_CRASHED, 1, 5);
+        story.deliver(message, story.reconnect(client, End.LOST, 0));
+        assertThat(story.findings()).containsExactly("repeated");
+    }
+
+    @Test
+    void findsQos2TwiceDespiteACrash() {
+        Connection client = story.subscriber("a/+", 2);
+        Message message = story.publish("a/1", 2);
+        story.deliver(message, client);
+        story.fault(GATEWAY_CRASHED, 1, 5);
+        story.deliver(message, story.reconnect(client, End.LOST, 0));
+        assertThat(story.findings()).containsExactly("qos2-twice");
+    }
+
+    @Test
+    void wantsAnUnacknowledgedMessageAgainWithDup() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(message, client).acknowledged = NEVER;
+        Connection next = story.reconnect(client, End.CLOSED, 0);
+        assertThat(story.findings()).containsExactly("not-resent");
+        Delivery again = story.deliver(message, next);
+        assertThat(story.findings()).containsExactly("resend-changed");
+        again.dup = true;
+        assertThat(story.findings()).isEmpty();
+    }
+
+    @Test
+    void findsDisorderAcrossTopics() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(story.publish("a/2", 1), client);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("out-of-order");
+    }
+
+    @Test
+    void findsAMessageWithoutAFilter() {
+        Connection client = story.subscriber("a/+", 1);
+        story.deliver(story.publish("b/1", 1), client);
+        assertThat(story.findings()).containsExactly("not-subscribed");
+    }
+
+    @Test
+    void findsAnOldMessageWithTooHighAQos() {
+        Message message = story.publish("a/1", 2);
+        Connection client = story.subscriber("a/+", 1);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("older-than-subscription", "wrong-qos");
+    }
+
+    @Test
+    void findsAnExpiredMessage() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        message.expirySeconds = 1;
+        story.pass(10);
+        assertThat(story.findings()).isEmpty();
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("expired");
+    }
+
+    @Test
+    void wantsQos2StoredOnce() {
+        Message message = story.publish("a/1", 2);
+        story.store(message);
+        assertThat(story.findings()).containsExactly("stored-twice");
+        message.stored.clear();
+        assertThat(story.findings()).containsExactly("not-stored");
+    }
+
+    @Test
+    void findsAnIgnoredPublish() {
+        story.publish("a/1", 0).stored.clear();
+        story.ping(story.publisher);
+        assertThat(story.findings()).containsExactly("publish-ignored");
+    }
+
+    @Test
+    void wantsADelayedMessageAtItsTime() {
+        Message message = story.publish("a/1", 1);
+        message.delaySeconds = 5;
+        assertThat(story.findings()).containsExactly("delayed-early");
+        message.stored.clear();
+        story.pass(9);
+        story.store(message);
+        assertThat(story.findings()).containsExactly("delayed-late");
+    }
+
+    @Test
+    void wantsTheLatestRetainedMessage() {
+        Message message = story.publish("a/1", 1);
+        message.retain = true;
+        story.publish("a/1", 1).retain = true;
+        Connection client = story.subscriber("a/+", 1);
+        story.deliver(message, client).retained = true;
+        assertThat(story.findings()).containsExactly("retained-stale", "retained-missing");
+    }
+
+    @Test
+    void wantsEachMessageAtOneMember() {
+        Connection client = story.subscriber("$share/g/a/+", 1);
+        Connection other = story.subscriber("$share/g/a/+", 1);
+        Message message = story.publish("a/1", 1);
+        assertThat(story.findings()).containsExactly("group-lost");
+        story.deliver(message, client);
+        assertThat(story.findings()).isEmpty();
+        story.deliver(message, other);
+        assertThat(story.findings()).containsExactly("group-repeated");
+    }
+
+    @Test
+    void findsDisorderInAnOrderedGroup() {
+        Connection client = story.subscriber("$oshare/g/a/+", 1);
+        Message message = story.publish("a/1", 1);
+        story.deliver(story.publish("a/1", 1), client);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("group-out-of-order");
+    }
+
+    @Test
+    void wantsARepeatOfAQueueMarked() {
+        Connection client = story.subscriber(Profile.Protocol.AMQP, "$share/q/a/+", 1);
+        Message message = story.publish("a/1", 1);
+        assertThat(story.findings()).containsExactly("queue-lost");
+        story.deliver(message, client);
+        story.deliver(message, client);
+        assertThat(story.findings()).containsExactly("queue-repeated", "queue-repeat-unmarked");
+    }
+
+    @Test
+    void wantsTheReceiptOfTheRightClient() {
+        Connection client = story.subscriber("a/+", 1);
+        Message message = story.publish("a/1", 1);
+        message.wantsReceipt = true;
+        story.deliver(message, client);
+        message.receipts.add(new Receipt("other", "acknowledged", story.history.now()));
+        assertThat(story.findings()).containsExactly("receipt-missing", "false-receipt");
+    }
+}
