@@ -61,7 +61,7 @@ public interface LightQueues {
 
     /**
      * Asks all brokers for the ends of their logs. What they store after completion is at or after the returned point.
-     * It is {@link StartPoint#UNKNOWN} for a broker that does not answer within half a second.
+     * It is {@link StartPoint#UNKNOWN} for a broker that has failed.
      *
      * @param sinceNanos {@link System#nanoTime} of the first call for the same purpose: late answers to it count, too
      */

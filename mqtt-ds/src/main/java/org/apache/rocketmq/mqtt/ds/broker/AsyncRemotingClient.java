@@ -2,12 +2,14 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import io.netty.channel.EventLoopGroup;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,12 +36,15 @@ import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends requests to name servers and brokers, over one {@link ServerLink} to each. Responses complete on an event loop,
  * which callers must not block. Sends and pulls use two clients, so that a backlog of one does not delay the other.
  */
 final class AsyncRemotingClient implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AsyncRemotingClient.class);
 
     /** Time-out of requests that a server answers at once. */
     static final long TIMEOUT_MILLIS = 3_000;
@@ -109,6 +114,26 @@ final class AsyncRemotingClient implements AutoCloseable {
 
     Host host() {
         return host;
+    }
+
+    /** Runs a task on the thread of the main connections; at once if that is the caller. Drops it after the end. */
+    void execute(Runnable task) {
+        if (shared.thread().inEventLoop()) {
+            task.run();
+            return;
+        }
+        try {
+            shared.thread().execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the client is closed, a task is not run", e);
+        }
+    }
+
+    /** The address that the name of a server stands for; null without a connection. */
+    @Nullable
+    SocketAddress resolved(String address) {
+        ServerLink link = links.get(address);
+        return link == null ? null : link.resolved();
     }
 
     private void onEnd(ServerLink link) {

@@ -40,7 +40,7 @@ public final class Broker {
 
     final AtomicValue<Outage> outage = new AtomicValue<>(Outage.NONE);
     final AtomicValue<BrokerCapabilities> capabilities = new AtomicValue<>(BrokerCapabilities.UNKNOWN);
-    final LogDoubts doubts;
+    final LogDoubts doubts = new LogDoubts();
     volatile LogEndRequest logEndRequest = LogEndRequest.RUNTIME_INFO;
     final Symptoms symptoms = new Symptoms();
     final IndexLag index = new IndexLag();
@@ -75,7 +75,7 @@ public final class Broker {
     /** @param stored the state that this or another gateway stored; null if there is none */
     Broker(Host host, String name, String address, @Nullable CommitLogState stored) {
         this.host = host;
-        this.doubts = new LogDoubts(host);
+
         this.lightQueues = new LightQueueUse(host);
         this.replicas = new ReplicaChoice(host);
         this.interruptedSends = new InterruptedSends(host);
@@ -345,7 +345,8 @@ public final class Broker {
         return progress;
     }
 
-    synchronized void says(BrokerProgress now) {
+    /** Only for the owner of the log checks, like {@link #toldLogEnd}. */
+    void reported(BrokerProgress now) {
         BrokerProgress before = progress;
         if (before == null || now.askedAtNanos() - before.askedAtNanos() >= 0) {
             progress = now;
@@ -354,7 +355,7 @@ public final class Broker {
     }
 
     /** The broker has told the end of its log, and {@link #mark} is not before it. */
-    synchronized void toldLogEnd(long askedAtNanos) {
+    void toldLogEnd(long askedAtNanos) {
         LogEnd before = logEnd;
         if (before == null || askedAtNanos - before.askedAtNanos > 0) {
             logEnd = new LogEnd(askedAtNanos, mark());
@@ -487,12 +488,6 @@ public final class Broker {
             throw new GatewayException(Category.RETRY, this + ": another node knows a later log generation");
         }
         return losses == 0 ? NOWHERE : now.firstChangeIn(losses);
-    }
-
-    /** A cluster has one instance for each name. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return this == other;
     }
 
     /** Of the name, so that maps of brokers have the same order in each run. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.topic.TopicValidator;
 import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests to brokers about themselves, their topics and their queues. */
 public final class BrokerAdmin {
+    private static final long PING_MILLIS = 2_000;
 
     private final BrokerConnections connections;
 
@@ -51,6 +54,18 @@ public final class BrokerAdmin {
                         ? last
                         : connections.sends.callPatiently(address, code, null).toCompletableFuture());
         return connections.host.within(Duration.ofMillis(AsyncRemotingClient.TIMEOUT_MILLIS), probe);
+    }
+
+    /** Completes if a server answers a request that costs it next to nothing, with any code. */
+    CompletionStage<?> ping(String address) {
+        CommandCustomHeader header = RequestHeaders.maxOffset(TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC, 0);
+        return connections.pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
+    }
+
+    /** Null without a connection to the master. */
+    @Nullable
+    SocketAddress resolvedAddress(Broker broker) {
+        return connections.pulls.resolved(broker.address());
     }
 
     /** Calls the master: see {@link AsyncRemotingClient#callPatiently}. Fails if the broker is too busy. */
@@ -150,10 +165,13 @@ public final class BrokerAdmin {
 
     /** The offset up to which the master and all slaves in sync have the log; 0 while one of them is not connected. */
     public CompletionStage<Long> confirmedEnd(Broker broker) {
-        return replication(broker)
-                .thenApply(status -> slaveEnds(status).count() < status.getInSyncSlaveNums()
-                        ? 0
-                        : slaveEnds(status).reduce(status.getMasterCommitLogMaxOffset(), Math::min));
+        return replication(broker).thenApply(BrokerAdmin::confirmedEndIn);
+    }
+
+    static long confirmedEndIn(HARuntimeInfo status) {
+        return slaveEnds(status).count() < status.getInSyncSlaveNums()
+                ? 0
+                : slaveEnds(status).reduce(status.getMasterCommitLogMaxOffset(), Math::min);
     }
 
     private CompletionStage<HARuntimeInfo> replication(Broker broker) {

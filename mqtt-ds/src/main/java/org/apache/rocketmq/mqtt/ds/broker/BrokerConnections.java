@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -23,6 +24,10 @@ final class BrokerConnections {
     final AsyncRemotingClient sends;
 
     final AsyncRemotingClient pulls;
+
+    /** The thread that owns the checks of logs and indexes. Their answers arrive on it. */
+    final Executor owner;
+
     final Host host;
     final UniqueKeys keys;
     private final Function<Broker, CompletionStage<?>> askForLogEnd;
@@ -38,6 +43,7 @@ final class BrokerConnections {
             Meters meters) {
         this.sends = sends;
         this.pulls = pulls;
+        this.owner = pulls::execute;
         this.host = sends.host();
         this.keys = new UniqueKeys(host);
         this.askForLogEnd = askForLogEnd;
@@ -137,10 +143,10 @@ final class BrokerConnections {
 
     /**
      * A controller can replace a master that is silent. When that server continues, it confirms and shows messages for
-     * a moment, and then deletes them. So its answers count only if it is still the master afterwards.
+     * a moment, and then deletes them. So its answers count only if it is still the master afterwards, until its slaves have shown that they follow it.
      */
     private CompletionStage<?> checkIfInDoubt(Broker broker) {
-        if (!broker.hasController() || !broker.doubts.wasAnyRecently()) {
+        if (!broker.hasController() || !broker.doubts.mayBeReplaced()) {
             return broker.isSuspect() ? askForLogEnd.apply(broker) : CompletableFuture.completedStage(null);
         }
         return askForLogEnd.apply(broker).thenRun(() -> {

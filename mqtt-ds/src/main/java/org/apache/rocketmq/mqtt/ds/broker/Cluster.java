@@ -108,7 +108,7 @@ public final class Cluster implements AutoCloseable {
         createdTopics = new CreatedTopics(bookmarks);
         openTopics = new OpenTopics(bookmarks, routes);
         commitLogs = new CommitLogTracker(calls, nameServer, brokers, scheduler, store, () -> listener);
-        epochs = new EpochWatch(calls.admin(), commitLogs);
+        epochs = new EpochWatch(calls.admin(), commitLogs, calls.connections.owner);
         budgets = new LightQueueBudgets(
                 brokers,
                 new BrokerFactsCalls(pulls),
@@ -250,16 +250,17 @@ public final class Cluster implements AutoCloseable {
                             missing.save();
                             calls.capabilities.repeat(answering());
                             budgets.poll();
-                            return commitLogs
-                                    .adopt(brokers.all())
-                                    .thenCompose(adopted -> poll())
-                                    .thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
+                            CompletionStage<Void> unused = commitLogs.adopt(brokers.all());
+                            return poll().thenRun(() -> returned.forEach(broker -> listener.onAvailable(broker)));
                         }));
     }
 
     private CompletionStage<Void> poll() {
         long now = host().nanos();
-        return commitLogs.poll().thenRun(() -> answering().forEach(broker -> epochs.afterPoll(broker, now)));
+        return commitLogs
+                .poll()
+                .thenRunAsync(
+                        () -> answering().forEach(broker -> epochs.afterPoll(broker, now)), calls.connections.owner);
     }
 
     /** The brokers that answer. After its restart, a name server may not list a broker for up to a minute. */

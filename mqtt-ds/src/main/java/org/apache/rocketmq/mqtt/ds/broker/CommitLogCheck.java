@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.MasterChange.Result;
@@ -17,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks a master once for the end of its log, with the cheapest request that is enough, and updates the {@link Broker}.
- * Starts a log generation if messages are lost. One request runs at a time.
+ * Starts a log generation if messages are lost. A new master or generation is used only when the metadata has it. Decides on the thread that owns the checks.
  */
 final class CommitLogCheck {
 
@@ -26,16 +28,16 @@ final class CommitLogCheck {
     enum Verdict {
         NOTHING_LOST,
         NEW_GENERATION,
-        /** The master or the log generation changed while the broker was asked. */
-        OUTDATED,
-        /** Another node has stored a generation or a master, which has to be adopted. */
-        PRECEDED
+        /** The master or the log generation changed while the broker was asked, here or in the metadata. */
+        OUTDATED
     }
 
     private final BrokerCalls calls;
     private final NameServerCalls nameServer;
     private final CommitLogStateStore store;
     private final Broker broker;
+    private final Supplier<CompletionStage<Void>> adopt;
+    private final Executor owner;
 
     // As they were before the first request:
     private final int absences;
@@ -43,7 +45,15 @@ final class CommitLogCheck {
     private final long markBefore;
     private final long askedAtNanos;
 
-    CommitLogCheck(BrokerCalls calls, NameServerCalls nameServer, CommitLogStateStore store, Broker broker) {
+    /** @param adopt takes over what other nodes have stored about the broker */
+    CommitLogCheck(
+            BrokerCalls calls,
+            NameServerCalls nameServer,
+            CommitLogStateStore store,
+            Broker broker,
+            Supplier<CompletionStage<Void>> adopt) {
+        this.adopt = adopt;
+        this.owner = calls.connections.owner;
         this.calls = calls;
         this.nameServer = nameServer;
         this.store = store;
@@ -73,7 +83,9 @@ final class CommitLogCheck {
     }
 
     private CompletionStage<Verdict> askStatus() {
-        return calls.admin().replicationStatus(broker).thenCompose(status -> handleStatus(status.orElse(null)));
+        return calls.admin()
+                .replicationStatus(broker)
+                .thenComposeAsync(status -> handleStatus(status.orElse(null)), owner);
     }
 
     /** A controller may have elected other masters while this one was silent. */
@@ -103,7 +115,9 @@ final class CommitLogCheck {
         }
         broker.reaches(status.getMasterCommitLogMaxOffset());
         broker.toldLogEnd(askedAtNanos);
-        broker.doubts.checked(absences);
+        broker.doubts.checked(absences, status.getMasterCommitLogMaxOffset());
+        broker.doubts.replicatedTo(
+                status.getInSyncSlaveNums() == 0 ? Long.MAX_VALUE : BrokerAdmin.confirmedEndIn(status));
         return CompletableFuture.completedStage(Verdict.NOTHING_LOST);
     }
 
@@ -121,7 +135,7 @@ final class CommitLogCheck {
                 throw new GatewayException(Category.FATAL, broker + " does not report " + BrokerProgress.LOG_END);
             }
             return findChange(settings, info, askedMillis)
-                    .thenCompose(change -> afterStart(info).thenCompose(isUsable -> handle(change, info)));
+                    .thenCompose(change -> afterStart(info).thenComposeAsync(isUsable -> handle(change, info), owner));
         });
     }
 
@@ -160,34 +174,46 @@ final class CommitLogCheck {
         }
         long end = BrokerProgress.logEnd(info);
         CommitLogState next = stateToStore(change, end);
-        if (next == null) {
-            return continueIn(change.term(), end, info);
-        }
-        return store.begin(broker, next).thenApply(isStored -> {
-            if (!isStored) {
-                return Verdict.PRECEDED;
-            }
-            boolean isNew = broker.begin(next);
-            if (isNew) {
-                logGeneration(next);
-            }
+        if (next == null && change.term().equals(known.term())) {
             accept(change.term(), end, info);
-            return isNew ? Verdict.NEW_GENERATION : Verdict.NOTHING_LOST;
-        });
+            return CompletableFuture.completedStage(Verdict.NOTHING_LOST);
+        }
+        return commit(next, change.term(), end)
+                .thenApplyAsync(
+                        isStored -> {
+                            if (!isStored || (next == null && isOutdated())) {
+                                return Verdict.OUTDATED;
+                            }
+                            boolean isNew = next != null && broker.begin(next);
+                            if (isNew) {
+                                logGeneration(broker.logState());
+                            }
+                            accept(change.term(), end, info);
+                            return isNew ? Verdict.NEW_GENERATION : Verdict.NOTHING_LOST;
+                        },
+                        owner);
     }
 
-    private CompletionStage<Verdict> continueIn(MasterTerm term, long end, Map<String, String> info) {
-        long now = calls.host().millis();
-        CompletionStage<Boolean> agreed = known.term().isKnown() && !term.equals(known.term())
-                ? store.enter(broker, known.inTerm(term, now).reaching(end, now))
-                : CompletableFuture.completedStage(true);
-        return agreed.thenApply(isAgreed -> {
-            if (!isAgreed || isOutdated()) {
-                return isAgreed ? Verdict.OUTDATED : Verdict.PRECEDED;
-            }
-            accept(term, end, info);
-            return Verdict.NOTHING_LOST;
-        });
+    /** Stores the next state, or else only the term. False if another node knows more. */
+    private CompletionStage<Boolean> commit(@Nullable CommitLogState next, MasterTerm term, long end) {
+        return adopt.get()
+                .thenCompose(adopted -> {
+                    if (isOutdated() || broker.mark() != markBefore) {
+                        return CompletableFuture.completedStage(false);
+                    }
+                    long now = calls.host().millis();
+                    return next == null
+                            ? store.enter(broker, known.inTerm(term, now).reaching(end, now))
+                            : store.begin(broker, next);
+                })
+                .exceptionally(fault -> {
+                    LOG.warn(
+                            "broker={} is not read until the metadata has its new master: {}",
+                            broker,
+                            fault.toString());
+                    // Without a cause, so that it does not count as a failure of the broker.
+                    throw new GatewayException(Category.RETRY, "the metadata does not answer");
+                });
     }
 
     /** The first state or the next generation, which all nodes must agree on; null if there is none. */
@@ -227,8 +253,11 @@ final class CommitLogCheck {
         }
         broker.enter(term); // before the mark moves: the former term must not be stored with it
         broker.reaches(end);
-        broker.says(
+        broker.reported(
                 BrokerProgress.of(askedAtNanos, end, info, broker.capabilities().indexesAfterFlush()));
-        broker.doubts.checked(absences);
+        broker.doubts.checked(absences, end);
+        if (broker.logEndRequest == LogEndRequest.COSTLY_RUNTIME_INFO) {
+            broker.doubts.replicatedTo(Long.MAX_VALUE); // it does not tell, and cannot bear a check for each answer
+        }
     }
 }

@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.ABSENT;
 import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.PREFIX;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class CommitLogStateStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitLogStateStore.class);
-
-    /** Without the metadata, a new master is used after this time. */
-    private static final long ENTER_MILLIS = 1_500;
 
     private final Bookmarks bookmarks;
     private final Map<String, CommitLogState> stored = new ConcurrentHashMap<>(); // as last read or written
@@ -94,53 +91,49 @@ final class CommitLogStateStore {
     }
 
     /** Takes over the state that other nodes stored. Returns the brokers for which that started a log generation. */
-    CompletionStage<List<Broker>> adopt(Collection<Broker> brokers) {
+    CompletionStage<List<Broker>> adopt(Collection<Broker> brokers, Executor owner) {
         if (brokers.isEmpty()) {
             return CompletableFuture.completedStage(List.of());
         }
         String prefix = brokers.size() == 1 ? PREFIX + brokers.iterator().next().name() + '/' : PREFIX;
-        return read(prefix).thenApply(found -> {
-            List<Broker> withLoss = new ArrayList<>();
-            for (Broker broker : brokers) {
-                if (!broker.isListed() && found.containsKey(new CommitLogBookmarks(broker.name()).removedKey())) {
-                    broker.forget(); // this node may have missed the operator's request
-                    removed.add(broker.name());
-                }
-                CommitLogState state = stored.get(broker.name());
-                if (state != null && broker.adopt(state)) {
-                    LOG.warn(
-                            "broker={} may have lost part of its commit log, as another node found: log generation {}",
-                            broker,
-                            state.generation());
-                    withLoss.add(broker);
-                }
-            }
-            return withLoss;
-        });
+        return read(prefix)
+                .thenApplyAsync(
+                        found -> {
+                            List<Broker> withLoss = new ArrayList<>();
+                            for (Broker broker : brokers) {
+                                if (!broker.isListed()
+                                        && found.containsKey(new CommitLogBookmarks(broker.name()).removedKey())) {
+                                    broker.forget(); // this node may have missed the operator's request
+                                    removed.add(broker.name());
+                                }
+                                CommitLogState state = stored.get(broker.name());
+                                if (state != null && broker.adopt(state)) {
+                                    LOG.warn(
+                                            "broker={} may have lost part of its commit log, as another node found: log generation {}",
+                                            broker,
+                                            state.generation());
+                                    withLoss.add(broker);
+                                }
+                            }
+                            return withLoss;
+                        },
+                        owner);
     }
 
     /**
-     * Stores the start of a log generation. False if another node started one, which has to be adopted first. True also
-     * if the metadata does not answer: then only this node knows the generation until {@link #save} succeeds.
+     * Stores the start of a log generation. False if another node started one, which has to be adopted first. Fails if the metadata does not answer.
      */
     CompletionStage<Boolean> begin(Broker broker, CommitLogState state) {
         CommitLogState known = stored.get(broker.name());
         if (known != null && known.generation() >= state.generation()) {
             return CompletableFuture.completedStage(false);
         }
-        return write(broker, state).exceptionally(fault -> {
-            LOG.error(
-                    "broker={} {} cannot be stored: if the gateway stops now, sessions may miss messages",
-                    broker,
-                    state,
-                    fault);
-            return true;
-        });
+        return write(broker, state);
     }
 
     /**
      * Stores that a new master continues the log, before its messages are used: a generation that another node started
-     * there later would deliver them again. False if another node was first. True also if the metadata does not answer.
+     * there later would deliver them again. False if another node was first. Fails if the metadata does not answer.
      */
     CompletionStage<Boolean> enter(Broker broker, CommitLogState state) {
         CommitLogState known = stored.get(broker.name());
@@ -150,12 +143,7 @@ final class CommitLogStateStore {
         if (known != null && known.term().equals(state.term())) {
             return CompletableFuture.completedStage(true);
         }
-        return broker.host()
-                .within(Duration.ofMillis(ENTER_MILLIS), write(broker, state))
-                .exceptionally(fault -> {
-                    LOG.warn("broker={} its new master cannot be stored: {}", broker, fault.toString());
-                    return true;
-                });
+        return write(broker, state);
     }
 
     /** Stores changed states. Returns the brokers with a later generation of another node, which has to be adopted. */

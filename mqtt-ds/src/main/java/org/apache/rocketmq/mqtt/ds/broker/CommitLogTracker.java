@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -25,21 +26,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the marks and log generations of all brokers up to date. Callers share requests. Thread-safe. */
+/** Keeps the marks and log generations of all brokers up to date. Callers share requests. Any thread may call; the checks run on one. */
 public final class CommitLogTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommitLogTracker.class);
-
-    /** For clients that connect again. */
-    private static final long LONGEST_WAIT_MILLIS = 500;
 
     /** Between polls of a broker that has no cheap request for the end of its log. */
     private static final long COSTLY_POLL_NANOS = 60_000_000_000L;
 
     private static final long LAST_SAVE_MILLIS = 3_000;
-
-    /** Shorter than the time-out for brokers: without the metadata, this node uses the state that it knows. */
-    private static final long METADATA_TIMEOUT_MILLIS = 700;
 
     private final BrokerCalls calls;
     private final NameServerCalls nameServer;
@@ -49,7 +44,8 @@ public final class CommitLogTracker {
     private final UnavailableBrokers unavailable;
     private final Supplier<BrokerListener> listener;
     private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
-    private final Map<Broker, SharedRequest> adoptions = new ConcurrentHashMap<>();
+    private final Map<Broker, SharedRequest> adoptions = new HashMap<>(); // of the owner
+    private final Executor owner;
     private volatile boolean closed;
 
     /** A former master that hangs must not delay the requests to the new one. */
@@ -63,6 +59,7 @@ public final class CommitLogTracker {
             CommitLogStateStore store,
             Supplier<BrokerListener> listener) {
         this.calls = calls;
+        this.owner = calls.connections.owner;
         this.nameServer = nameServer;
         this.brokers = brokers;
         this.scheduler = scheduler;
@@ -72,8 +69,7 @@ public final class CommitLogTracker {
     }
 
     /**
-     * Asks all brokers, after this call. A broker that does not answer keeps its last known mark. Only the first calls
-     * wait for it: a new subscription needs several calls, and its client waits for the SUBACK.
+     * Asks all brokers, after this call. Waits for slow ones. A broker that has failed keeps the last mark that it reported, which is not behind any new message, and later calls do not wait for it until it has answered.
      */
     public CompletionStage<StartPoint> refreshAll() {
         return refreshAll(broker -> true);
@@ -92,11 +88,9 @@ public final class CommitLogTracker {
                 || broker.logEndSince(recently) == StartPoint.UNKNOWN);
     }
 
-    /** Asks for the marks, and returns {@link #marksSince} when all brokers have answered or half a second is over. */
+    /** Asks for the marks, and returns {@link #marksSince} when all brokers have answered or failed. */
     public CompletionStage<StartPoint> currentMarks(long sinceNanos) {
-        return calls.host()
-                .within(Duration.ofMillis(LONGEST_WAIT_MILLIS), refreshAll())
-                .handle((answered, late) -> marksSince(sinceNanos));
+        return refreshAll().thenApply(asked -> marksSince(sinceNanos));
     }
 
     /** The mark of each broker that has told it since a time. That of others is {@link StartPoint#UNKNOWN}. */
@@ -118,7 +112,7 @@ public final class CommitLogTracker {
         return Stages.all(answers).thenApply(done -> knownMarks());
     }
 
-    /** Asks one broker, after this call. Completes with the answer or after the time-out; never fails. */
+    /** Asks one broker, after this call. Completes when it has answered or failed; never fails. */
     public CompletionStage<Void> refreshMark(Broker broker) {
         return probeOf(broker).send(false);
     }
@@ -147,7 +141,8 @@ public final class CommitLogTracker {
             if (known != null && known.address().equals(address)) {
                 return known;
             }
-            PacedProbe probe = new PacedProbe(withProgress -> ask(each, withProgress), scheduler);
+            PacedProbe probe = new PacedProbe(
+                    withProgress -> ask(each, withProgress), () -> calls.admin().ping(address), owner, scheduler);
             return new Master(address, probe, new ProgressCheck(calls, each, probe, scheduler));
         });
     }
@@ -186,9 +181,9 @@ public final class CommitLogTracker {
     private CompletionStage<Outcome> ask(Broker broker, boolean withProgress) {
         boolean isFirst = broker.progress() == null;
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
-        return adopt(isFirst || broker.isSuspect() ? List.of(broker) : List.of())
-                .thenCompose(adopted -> new CommitLogCheck(calls, nameServer, store, broker).run(withProgress))
-                .thenCompose(verdict -> {
+        return new CommitLogCheck(calls, nameServer, store, broker, () -> read(List.of(broker)))
+                .run(withProgress)
+                .thenApply(verdict -> {
                     unavailable.answered(broker);
                     broker.interruptedSends().brokerAnswered(connectionsEnded);
                     broker.denial = null;
@@ -197,10 +192,9 @@ public final class CommitLogTracker {
                 .exceptionally(fault -> failed(broker, fault));
     }
 
-    private CompletionStage<Outcome> handle(Broker broker, Verdict verdict, boolean isFirst) {
-        if (verdict == Verdict.OUTDATED || verdict == Verdict.PRECEDED) {
-            return adopt(verdict == Verdict.PRECEDED ? List.of(broker) : List.of())
-                    .thenApply(adopted -> Outcome.OUTDATED);
+    private Outcome handle(Broker broker, Verdict verdict, boolean isFirst) {
+        if (verdict == Verdict.OUTDATED) {
+            return Outcome.OUTDATED;
         }
         if (verdict == Verdict.NEW_GENERATION) {
             listener.get().onLoss(broker);
@@ -209,7 +203,7 @@ public final class CommitLogTracker {
             save();
             listener.get().onAvailable(broker);
         }
-        return CompletableFuture.completedStage(Outcome.ANSWERED);
+        return Outcome.ANSWERED;
     }
 
     private Outcome failed(Broker broker, Throwable fault) {
@@ -229,27 +223,30 @@ public final class CommitLogTracker {
 
     /** Reads a log generation that this node does not know from the metadata. Takes a limited time; never fails. */
     public CompletionStage<Void> adopt(Broker broker) {
-        return adoptions
-                .computeIfAbsent(broker, each -> new SharedRequest(() -> adopt(List.of(each))))
-                .send();
+        return Stages.start(
+                () -> adoptions
+                        .computeIfAbsent(broker, each -> new SharedRequest(() -> adopt(List.of(each))))
+                        .send(),
+                owner);
     }
 
-    /** Takes over the state that other nodes stored. Completes after the time-out at the latest; never fails. */
+    /** Like {@link #read}, for callers that try again later. Never fails. */
     CompletionStage<Void> adopt(Collection<Broker> some) {
         if (some.isEmpty() || closed) {
             return CompletableFuture.completedStage(null);
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        scheduler.after(METADATA_TIMEOUT_MILLIS, () -> done.complete(null));
-        store.adopt(some).whenComplete((withLoss, fault) -> {
-            if (fault == null) {
-                withLoss.forEach(broker -> listener.get().onLoss(broker));
-            } else {
-                LOG.warn("the state of {} in the metadata cannot be read: {}", some, fault.toString());
-            }
-            done.complete(null);
-        });
-        return done;
+        return read(some)
+                .exceptionallyAsync(
+                        fault -> {
+                            LOG.warn("the state of {} in the metadata cannot be read: {}", some, fault.toString());
+                            return null;
+                        },
+                        owner);
+    }
+
+    /** Takes over the state that other nodes stored. */
+    private CompletionStage<Void> read(Collection<Broker> some) {
+        return store.adopt(some, owner).thenAccept(withLoss -> withLoss.forEach(listener.get()::onLoss));
     }
 
     void save() {

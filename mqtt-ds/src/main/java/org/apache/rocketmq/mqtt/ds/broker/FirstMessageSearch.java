@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -22,11 +23,12 @@ import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
 import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the first message in a commit log that was stored since a time. Brokers search by time only within a queue, so
+ * Finds the first message in a commit log that the present master has stored itself: since its start, and with its address, which the copies from a former master lack. Brokers search by time only within a queue, so
  * this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
  */
 final class FirstMessageSearch {
@@ -36,15 +38,19 @@ final class FirstMessageSearch {
     private final BrokerAdmin admin;
     private final Broker broker;
     private final long sinceMillis;
+    private final @Nullable SocketAddress storeHost;
     private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
     private final CompletableFuture<Long> result = new CompletableFuture<>();
     private long first;
 
     /**
      * @param sinceMillis by the broker's clock
+     * @param storeHost null for any
      * @param end of the log; the result if there is no such message
      */
-    FirstMessageSearch(BrokerAdmin admin, Broker broker, long sinceMillis, long end) {
+    FirstMessageSearch(
+            BrokerAdmin admin, Broker broker, long sinceMillis, @Nullable SocketAddress storeHost, long end) {
+        this.storeHost = storeHost;
         this.admin = admin;
         this.broker = broker;
         this.sinceMillis = sinceMillis;
@@ -118,22 +124,35 @@ final class FirstMessageSearch {
         return ask(topic, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header, response -> {
             long near = BrokerCalls.header(response, SearchOffsetResponseHeader.class)
                     .getOffset();
-            return read(topic, queueId, Math.max(near, offsets.getMinOffset()), true);
+            long from = Math.max(near, offsets.getMinOffset());
+            return bisect(topic, queueId, from, offsets.getMaxOffset(), 0);
         });
     }
 
-    /** @param mayBeBefore some versions return the offset of the message before the time */
-    private CompletionStage<Void> read(String topic, int queueId, long offset, boolean mayBeBefore) {
+    /** The first own message of the queue is in this range of offsets, unless it was found already. */
+    private CompletionStage<Void> bisect(String topic, int queueId, long from, long to, int reads) {
+        if (from >= to) {
+            return CompletableFuture.completedStage(null);
+        }
+        long offset = switch (reads) {
+            case 0, 1 -> from; // after a restart; some versions return the offset before the time
+            case 2 -> to - 1; // most queues of a promoted slave have none
+            default -> from + (to - from) / 2;
+        };
         CommandCustomHeader header = RequestHeaders.pull(topic, queueId, PullFilter.ALL, offset, 1, 0);
         return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
             List<MessageExt> messages = EncodedMessages.in(response.getBody());
-            if (!messages.isEmpty() && messages.get(0).getStoreTimestamp() >= sinceMillis) {
-                first = Math.min(first, messages.get(0).getCommitLogOffset());
-            } else if (mayBeBefore) {
-                return read(topic, queueId, offset + 1, false);
+            if (messages.isEmpty() || !isOwn(messages.get(0))) {
+                return bisect(topic, queueId, offset + 1, to, reads + 1);
             }
-            return CompletableFuture.completedStage(null);
+            first = Math.min(first, messages.get(0).getCommitLogOffset());
+            return bisect(topic, queueId, from, offset, reads + 1);
         });
+    }
+
+    private boolean isOwn(MessageExt message) {
+        return message.getStoreTimestamp() >= sinceMillis
+                && (storeHost == null || storeHost.equals(message.getStoreHost()));
     }
 
     /** Skips a topic that this broker lacks, or that the gateway cannot read: it delivers no message of it. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whether the consume queues of one broker follow its commit log. It waits for one stored message at a time, and
- * decides only from answers, so a broker that is silent or paused does not count as stalled. Guarded by this.
+ * decides only from answers, so a broker that is silent or paused does not count as stalled. The thread of the index checks owns it; others leave their latest message, and read the verdict.
  */
 final class IndexLag {
 
@@ -37,13 +37,14 @@ final class IndexLag {
     private volatile long lagNanos;
     private volatile boolean isStalled;
 
-    /** Takes no lock: this runs for each stored message. */
+    /** Any thread: this runs for each stored message. */
     void stored(Target message) {
         latest.set(message);
     }
 
     /** The message that the index has to reach next; null if it has all. */
-    synchronized @Nullable Target target() {
+    @Nullable
+    Target target() {
         if (awaited == null) {
             awaitLatest();
         }
@@ -65,7 +66,7 @@ final class IndexLag {
     }
 
     /** The broker has told the end of the target's queue. */
-    synchronized void queueEndsAt(long end, long askedAtNanos) {
+    void queueEndsAt(long end, long askedAtNanos) {
         if (awaited == null) {
             return;
         }
@@ -83,7 +84,7 @@ final class IndexLag {
     }
 
     /** Whether to ask for the progress now: the messages before the target may be those of other topics. */
-    synchronized boolean startsProgressRequest(long nowNanos) {
+    boolean startsProgressRequest(long nowNanos) {
         if (awaited == null
                 || nowNanos - movedAtNanos < OVERDUE_NANOS
                 || (progressRequests > 0 && nowNanos - progressDueNanos < 0)) {
@@ -94,7 +95,7 @@ final class IndexLag {
     }
 
     /** The broker has told the log position before which all messages are indexed. */
-    synchronized void indexedTo(long position, long askedAtNanos) {
+    void indexedTo(long position, long askedAtNanos) {
         if (awaited == null || askedAtNanos - movedAtNanos < 0) {
             return;
         }
@@ -119,7 +120,7 @@ final class IndexLag {
     }
 
     /** The target is indexed, or the broker has lost it. */
-    synchronized void reached() {
+    void reached() {
         awaited = null;
         lagNanos = waitedNanos;
         isStalled = false;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
 import org.slf4j.Logger;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks brokers whether the messages of this gateway reach their consume queues: see {@link IndexLag}. A check costs one
- * request for the end of a queue, and none if nothing was stored. Thread-safe; one check of a broker runs at a time.
+ * request for the end of a queue, and none if nothing was stored. The owner of the log checks has the state.
  */
 final class IndexWatch {
 
@@ -23,34 +25,45 @@ final class IndexWatch {
     private final BrokerCalls calls;
     private final CommitLogTracker commitLogs;
     private final String topic;
-    private final Set<Broker> asked = ConcurrentHashMap.newKeySet(); // with an open request
-    private final Set<Broker> seen = ConcurrentHashMap.newKeySet();
+    private final Executor owner;
+    private final Set<Broker> asked = new HashSet<>(); // with an open request
+    private final Set<Broker> seen = new HashSet<>();
 
     /** @param topic one that the gateway may send to */
     IndexWatch(BrokerCalls calls, CommitLogTracker commitLogs, String topic) {
         this.calls = calls;
         this.commitLogs = commitLogs;
         this.topic = topic;
+        this.owner = calls.connections.owner;
     }
 
-    /** Never fails. */
+    /** Any thread. Never fails. */
     CompletionStage<Void> check(Broker broker) {
+        return Stages.start(() -> checkNow(broker), owner);
+    }
+
+    private CompletionStage<Void> checkNow(Broker broker) {
         if (!broker.isRocketMq || !asked.add(broker)) {
             return CompletableFuture.completedStage(null);
         }
         boolean wasStalled = broker.index.isStalled();
-        return ask(broker).handle((done, fault) -> {
-            if (fault != null) {
-                LOG.debug("broker={} does not tell how far its index is: {}", broker, fault.toString());
-            }
-            if (broker.index.isStalled() && !wasStalled) {
-                LOG.error("broker={} has a stalled index, messages for subscribers are not stored there", broker);
-            } else if (wasStalled && !broker.index.isStalled()) {
-                LOG.info("broker={} has an index that moves again", broker);
-            }
-            asked.remove(broker);
-            return null;
-        });
+        return ask(broker)
+                .handleAsync(
+                        (done, fault) -> {
+                            if (fault != null) {
+                                LOG.debug("broker={} does not tell how far its index is: {}", broker, fault.toString());
+                            }
+                            if (broker.index.isStalled() && !wasStalled) {
+                                LOG.error(
+                                        "broker={} has a stalled index, messages for subscribers are not stored there",
+                                        broker);
+                            } else if (wasStalled && !broker.index.isStalled()) {
+                                LOG.info("broker={} has an index that moves again", broker);
+                            }
+                            asked.remove(broker);
+                            return null;
+                        },
+                        owner);
     }
 
     private CompletionStage<Void> ask(Broker broker) {
@@ -68,13 +81,16 @@ final class IndexWatch {
                         broker.index.startsProgressRequest(broker.host().nanos())
                                 ? commitLogs.refreshProgress(broker, topic)
                                 : CompletableFuture.completedStage(null))
-                .thenCompose(answered -> {
-                    BrokerProgress progress = broker.progress();
-                    if (progress != null) {
-                        broker.index.indexedTo(broker.counted(progress.dispatchedTo()), progress.askedAtNanos());
-                    }
-                    return calls.capabilities.checkQuota(broker);
-                });
+                .thenComposeAsync(
+                        answered -> {
+                            BrokerProgress progress = broker.progress();
+                            if (progress != null) {
+                                broker.index.indexedTo(
+                                        broker.counted(progress.dispatchedTo()), progress.askedAtNanos());
+                            }
+                            return calls.capabilities.checkQuota(broker);
+                        },
+                        owner);
     }
 
     /** The index may have stalled before this gateway started. */
@@ -91,13 +107,17 @@ final class IndexWatch {
             return CompletableFuture.completedStage(null);
         }
         long askedAtNanos = broker.host().nanos();
-        return calls.maxOffset(queue).handle((end, fault) -> {
-            if (fault == null) {
-                broker.index.queueEndsAt(end, askedAtNanos);
-            } else if (!GatewayException.of(fault).isRemoteRefusal()) { // otherwise the progress has to tell
-                throw GatewayException.of(fault);
-            }
-            return null;
-        });
+        return calls.maxOffset(queue)
+                .handleAsync(
+                        (end, fault) -> {
+                            if (fault == null) {
+                                broker.index.queueEndsAt(end, askedAtNanos);
+                            } else if (!GatewayException.of(fault)
+                                    .isRemoteRefusal()) { // otherwise the progress has to tell
+                                throw GatewayException.of(fault);
+                            }
+                            return null;
+                        },
+                        owner);
     }
 }

@@ -1,29 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Why the commit log of a broker must be checked before its offsets are used. Thread-safe. */
+/** Why the commit log of a broker must be checked before its offsets are used. Any thread raises a doubt, and only the owner of the log checks ends one. */
 final class LogDoubts {
+    private static final long CONFIRMED = -1;
 
-    /** A replaced master learns that within seconds after it runs again. */
-    private static final long RECENT_NANOS = 10_000_000_000L;
-
-    private volatile long endedAtNanos;
-    private volatile int absences;
+    private final AtomicInteger absences = new AtomicInteger();
+    private volatile long endAtReturn = CONFIRMED;
     private volatile int checkedAbsences;
     private volatile boolean isSilent;
 
-    private final Host host;
-
-    LogDoubts(Host host) {
-        this.host = host;
-        this.endedAtNanos = host.nanos() - RECENT_NANOS;
-    }
-
     /** The next answer may come from another process. */
-    synchronized void wasAway() {
-        absences++;
+    void wasAway() {
+        absences.incrementAndGet();
     }
 
     /** A request timed out on a connection that is still open. */
@@ -32,27 +23,35 @@ final class LogDoubts {
     }
 
     int absences() {
-        return absences;
+        return absences.get();
     }
 
-    /** The master has answered requests that were sent after this number of absences. */
-    void checked(int absencesBefore) {
+    /** The master has answered requests that were sent after this number of absences, with this end of its log. */
+    void checked(int absencesBefore, long end) {
         if (isAny()) {
-            endedAtNanos = host.nanos();
+            endAtReturn = end;
         }
         checkedAbsences = absencesBefore;
         isSilent = false;
     }
 
     boolean mayHaveOtherMaster() {
-        return absences != checkedAbsences;
+        return absences.get() != checkedAbsences;
     }
 
     boolean isAny() {
         return isSilent || mayHaveOtherMaster();
     }
 
-    boolean wasAnyRecently() {
-        return isAny() || host.nanos() - endedAtNanos < RECENT_NANOS;
+    /** All slaves that can be elected have the log up to here. One that was elected would copy nothing new. */
+    void replicatedTo(long offset) {
+        if (offset > endAtReturn) {
+            endAtReturn = CONFIRMED;
+        }
+    }
+
+    /** Whether a controller may have elected another master, and this one does not know it yet. */
+    boolean mayBeReplaced() {
+        return isAny() || endAtReturn != CONFIRMED;
     }
 }

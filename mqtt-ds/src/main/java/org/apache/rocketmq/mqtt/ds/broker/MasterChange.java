@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the master of a broker with the one that reported the mark, and finds the offset from which on their logs
@@ -26,9 +31,6 @@ record MasterChange(
         CommitLogState known,
         boolean isMarkComplete,
         long askedMillis) {
-
-    /** The uptime is rounded to seconds, and the clocks of two masters differ a little. No failover is faster. */
-    private static final long CLOCK_MARGIN_MILLIS = 2_000;
 
     /** @param newFrom the offset at which a log generation starts; empty if the new master has all known messages */
     record Result(MasterTerm term, OptionalLong newFrom) {}
@@ -60,40 +62,49 @@ record MasterChange(
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
         boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
-        long uptimeMillis = BrokerProgress.uptimeMillis(runtimeInfo, askedMillis);
-        if (uptimeMillis <= broker.host().millis() - known.markedMillis()) {
-            return afterStart(term.bootMillis(), runtimeInfo, usesDLedger);
-        }
-        if (term.epoch() > 0 && term.epoch() < before.epoch()) {
+        boolean ranAtMark = BrokerProgress.uptimeMillis(runtimeInfo, askedMillis)
+                > broker.host().millis() - known.markedMillis();
+        if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
             throw new GatewayException(
                     Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
         }
-        if (usesDLedger) { // only a follower with all committed messages is elected
+        if (ranAtMark && usesDLedger) { // only a follower with all committed messages is elected
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
-        // A running slave was promoted. Its own messages are those that are younger than the mark.
-        long markedByItsClock = term.bootMillis() + uptimeMillis - (askedMillis - known.markedMillis());
-        return firstSince(markedByItsClock + CLOCK_MARGIN_MILLIS, runtimeInfo).thenApply(this::ifCut);
+        // A process counts the bytes that it has stored or copied, but with DLedger not the headers of the entries.
+        long storedBytes = usesDLedger ? -1 : BrokerProgress.storedBytes(runtimeInfo);
+        long end = BrokerProgress.logEnd(runtimeInfo);
+        boolean isCounted = storedBytes >= 0 && !ranAtMark;
+        if (isCounted) {
+            OptionalLong estimate = ifCut(Math.max(0, end - storedBytes));
+            if (estimate.isEmpty() || storedBytes == 0) {
+                return CompletableFuture.completedStage(estimate); // saves the search after most starts
+            }
+        }
+        long indexedTo = usesDLedger
+                ? end
+                : BrokerProgress.of(0, end, runtimeInfo, false).dispatchedTo();
+        return new FirstMessageSearch(admin, broker, term.bootMillis(), storeHost(settings, ranAtMark), end)
+                .run(nameServer)
+                .thenApply(first -> {
+                    if (first > indexedTo) {
+                        throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
+                    }
+                    return isCounted ? OptionalLong.of(first) : ifCut(first);
+                });
     }
 
     /**
-     * The master has started since the mark. Its log ended then at about its present end minus the bytes that it has
-     * stored, which saves the search after most starts. DLedger does not count the headers of its entries.
+     * The address that the master writes into its messages; null if its boot time has to tell them from others. A name may
+     * stand for another address here than there, so it counts only for a slave that was promoted while it ran.
      */
-    private CompletionStage<OptionalLong> afterStart(
-            long bootMillis, Map<String, String> runtimeInfo, boolean usesDLedger) {
-        long storedBytes = usesDLedger ? -1 : BrokerProgress.storedBytes(runtimeInfo);
-        if (storedBytes < 0) {
-            return firstSince(bootMillis, runtimeInfo).thenApply(this::ifCut);
+    private @Nullable SocketAddress storeHost(Map<String, String> settings, boolean ranAtMark) {
+        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(settings.getOrDefault("brokerIP1", ""));
+        int port = Integer.parseInt(settings.getOrDefault("listenPort", "0"));
+        if (ip != null && port > 0) {
+            return new InetSocketAddress(ip, port);
         }
-        OptionalLong estimate = ifCut(Math.max(0, BrokerProgress.logEnd(runtimeInfo) - storedBytes));
-        return estimate.isEmpty() || storedBytes == 0
-                ? CompletableFuture.completedStage(estimate)
-                : firstSince(bootMillis, runtimeInfo).thenApply(OptionalLong::of);
-    }
-
-    private CompletionStage<Long> firstSince(long millis, Map<String, String> runtimeInfo) {
-        return new FirstMessageSearch(admin, broker, millis, BrokerProgress.logEnd(runtimeInfo)).run(nameServer);
+        return ranAtMark ? admin.resolvedAddress(broker) : null;
     }
 
     /** A generation that starts exactly at the new messages does no harm, even if nothing was lost. */

@@ -4,15 +4,18 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
 import org.slf4j.Logger;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds back the first message of each light queue at one broker with files, until the queue has a message. A broker
  * that cannot open the file has answered the send already, and drops the entry after 30 s. The broker indexes in order,
- * so only the oldest queue is asked for while it is missing. Guarded by this; the memory for sends limits the waiting.
+ * so only the oldest queue is asked for while it is missing. The scheduler's thread owns the state, and senders read the known queues. The memory for sends limits the waiting.
  */
 final class NewLightQueues {
 
@@ -44,6 +47,7 @@ final class NewLightQueues {
     private final Function<QueueAddress, CompletionStage<Long>> ends;
     private final Runnable onNewQueue;
     private final Scheduler scheduler;
+    private final Executor owner;
     private final Set<Long> known = ConcurrentHashMap.newKeySet(); // hashes of names
     private final Deque<Waiting> waiting = new ArrayDeque<>(); // includes those that are asked for
     private int askedTogether = 1;
@@ -59,10 +63,11 @@ final class NewLightQueues {
         this.ends = ends;
         this.onNewQueue = onNewQueue;
         this.scheduler = scheduler;
+        this.owner = task -> scheduler.after(0, task);
     }
 
     /**
-     * Completes with false if one of the queues of a stored message is still missing when the index stalls, or after ten
+     * Completes with false if one of the queues of a stored message is still missing when the index stalls or the broker fails, or after ten
      * seconds. Never fails.
      *
      * @param queues names with commas between them
@@ -82,7 +87,7 @@ final class NewLightQueues {
                         broker.host().nanos(),
                         new CompletableFuture<>());
                 all = all.thenCombine(queue.exists(), Boolean::logicalAnd);
-                add(queue);
+                scheduler.after(PAUSES.firstMillis(), () -> add(queue));
             }
             from = to + 1;
         }
@@ -90,72 +95,68 @@ final class NewLightQueues {
     }
 
     private void add(Waiting queue) {
-        boolean isFirst;
-        synchronized (this) {
-            isFirst = waiting.isEmpty();
-            waiting.addLast(queue);
-        }
-        if (isFirst) {
-            scheduler.after(PAUSES.firstMillis(), this::askOldest);
+        waiting.addLast(queue);
+        if (waiting.size() == 1) {
+            askOldest();
         }
     }
 
     private void askOldest() {
-        List<Waiting> asked;
-        synchronized (this) {
-            asked = waiting.stream().limit(askedTogether).toList();
-        }
-        Set<Waiting> found = ConcurrentHashMap.newKeySet();
+        List<Waiting> asked = waiting.stream().limit(askedTogether).toList();
+        Set<Waiting> found = new HashSet<>();
         CompletionStage<Void> unused = Stages.all(asked.stream()
                         .map(each -> isPresent(each).thenApply(isThere -> isThere && found.add(each)))
                         .toList())
                 .thenRun(() -> onAnswers(asked, found));
     }
 
-    /** Without an answer, the broker's word that it has stored the message counts. */
+    /** If the broker refuses to tell, its word that it has stored the message counts. */
     private CompletionStage<Boolean> isPresent(Waiting queue) {
-        if (known.contains(queue.hash()) || !broker.answers()) {
+        if (known.contains(queue.hash())) {
             return CompletableFuture.completedStage(true);
         }
-        return ends.apply(new QueueAddress(broker, queue.queue(), 0)).handle((end, fault) -> {
-            if (fault != null) {
-                LOG.debug(
-                        "broker={} does not tell whether it has queue={}: {}", broker, queue.queue(), fault.toString());
-                return true;
-            }
-            if (end > 0) {
-                if (known.size() >= MOST_KNOWN) {
-                    known.clear();
-                }
-                known.add(queue.hash());
-                onNewQueue.run();
-            }
-            return end > 0;
-        });
+        return ends.apply(new QueueAddress(broker, queue.queue(), 0))
+                .handleAsync(
+                        (end, fault) -> {
+                            if (fault != null) {
+                                LOG.debug(
+                                        "broker={} does not tell whether it has queue={}: {}",
+                                        broker,
+                                        queue.queue(),
+                                        fault.toString());
+                                return GatewayException.of(fault).isRemoteRefusal();
+                            }
+                            if (end > 0) {
+                                if (known.size() >= MOST_KNOWN) {
+                                    known.clear();
+                                }
+                                known.add(queue.hash());
+                                onNewQueue.run();
+                            }
+                            return end > 0;
+                        },
+                        owner);
     }
 
     private void onAnswers(List<Waiting> asked, Set<Waiting> found) {
         long now = broker.host().nanos();
         boolean hasAll = found.size() == asked.size();
         List<Waiting> givenUp = new ArrayList<>(0);
-        long pauseMillis;
-        boolean goesOn;
-        synchronized (this) {
-            found.forEach(waiting::removeFirstOccurrence);
-            if (broker.index.isStalled()) {
-                givenUp.addAll(waiting);
-                waiting.clear();
-            }
-            while (!hasAll && !waiting.isEmpty() && now - waiting.getFirst().sinceNanos() > PATIENCE_NANOS) {
-                givenUp.add(waiting.removeFirst());
-            }
-            goesOn = !waiting.isEmpty();
-            askedTogether = hasAll ? Math.min(2 * askedTogether, MOST_ASKED) : Math.max(1, found.size());
-            misses = found.isEmpty() && goesOn ? misses + 1 : 0;
-            pauseMillis = hasAll ? 0 : PAUSES.pauseMillis(misses);
-            if (goesOn && !hasAll) {
-                doubt(waiting.getLast(), now - waiting.getFirst().sinceNanos());
-            }
+
+        found.forEach(waiting::removeFirstOccurrence);
+        if (broker.index.isStalled() || !broker.answers()) {
+            givenUp.addAll(waiting);
+            waiting.clear();
+        }
+        while (!hasAll && !waiting.isEmpty() && now - waiting.getFirst().sinceNanos() > PATIENCE_NANOS) {
+            givenUp.add(waiting.removeFirst());
+        }
+        boolean goesOn = !waiting.isEmpty();
+        askedTogether = hasAll ? Math.min(2 * askedTogether, MOST_ASKED) : Math.max(1, found.size());
+        misses = found.isEmpty() && goesOn ? misses + 1 : 0;
+        long pauseMillis = hasAll ? 0 : PAUSES.pauseMillis(misses);
+        if (goesOn && !hasAll) {
+            doubt(waiting.getLast(), now - waiting.getFirst().sinceNanos());
         }
         if (goesOn) {
             scheduler.after(pauseMillis, this::askOldest);

@@ -21,6 +21,8 @@ final class OpenRequests {
     private int written; // numbers wrap around
     private int read;
     private int lastLate; // at least the number that is read
+    private boolean hasNewAnswers; // since the last search for late requests
+    private int earliestAnswered; // of those
 
     /** Something that waits for the server. All times are those of the monotonic clock. */
     static final class Pending {
@@ -28,15 +30,34 @@ final class OpenRequests {
         /** A patient request that is open counts as a time-out for the {@link DeadConnectionDetector} so often. */
         private static final long OVERDUE_NANOS = 5_000_000_000L;
 
+        private static final long LONGEST_TURN_NANOS = 4_000_000_000L;
+
         final CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
-        final long deadlineNanos;
         final boolean isPatient;
+        private final long turnNanos;
+        private long deadlineNanos;
         private long sinceNanos;
 
         Pending(long nowNanos, long deadlineNanos, boolean isPatient) {
             this.sinceNanos = nowNanos;
             this.deadlineNanos = deadlineNanos;
             this.isPatient = isPatient;
+            this.turnNanos = Math.min(deadlineNanos - nowNanos, LONGEST_TURN_NANOS);
+        }
+
+        /** Another wait with the same deadline. Only before this one is sent. */
+        Pending copy(long nowNanos) {
+            return new Pending(nowNanos, deadlineNanos, isPatient);
+        }
+
+        void postpone(long nanos) {
+            sinceNanos += nanos;
+            deadlineNanos += nanos;
+        }
+
+        /** The server has answered an earlier request, and may only now get to this one. */
+        private void movedUp(long nowNanos) {
+            postpone(Math.max(0, nowNanos + turnNanos - deadlineNanos));
         }
 
         boolean isLate(long nowNanos) {
@@ -90,6 +111,10 @@ final class OpenRequests {
 
     void answered(RemotingCommand response) {
         int number = response.getOpaque();
+        if (!hasNewAnswers || number - earliestAnswered < 0) {
+            hasNewAnswers = true;
+            earliestAnswered = number;
+        }
         read = isRead(number) ? read : number;
         lastLate = isRead(lastLate) ? read : lastLate;
         Pending request = answers.remove(number);
@@ -101,8 +126,27 @@ final class OpenRequests {
         }
     }
 
-    /** @param silentSince learns of each time-out, with the time since which the server has not answered */
+    /** This process did not run for a time, which says nothing about the server. */
+    void postponeAll(long nanos) {
+        answers.values().forEach(each -> each.postpone(nanos));
+        marks.forEach(each -> each.pending().postpone(nanos));
+    }
+
+    /**
+     * A request is not late while the server answers those before it: repeating it would only add to the load.
+     *
+     * @param silentSince learns of each time-out, with the time since which the server has not answered
+     */
     List<Pending> removeLate(long nowNanos, LongConsumer silentSince) {
+        if (hasNewAnswers) {
+            hasNewAnswers = false;
+            answers.forEach((number, request) -> {
+                if (number - earliestAnswered > 0) {
+                    request.movedUp(nowNanos);
+                }
+            });
+            marks.forEach(each -> each.pending().movedUp(nowNanos));
+        }
         List<Pending> late = new ArrayList<>(0);
         answers.entrySet().removeIf(each -> {
             if (!each.getValue().expires(nowNanos, silentSince)) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Updates the {@link BrokerProgress} of one master, if possible without its runtime info, for which RocketMQ 5 reads a
  * timer wheel of 38 MB. Three cheap answers tell the same: one to a request that waits behind the sends, the end of the
- * log, and the last message in the index of keys. Callers share a check. One runs at a time and owns the state.
+ * log, and the last message in the index of keys. Callers share a check. The owner of the log checks has the state.
  */
 final class ProgressCheck {
 
@@ -42,10 +42,14 @@ final class ProgressCheck {
         this.calls = calls;
         this.broker = broker;
         this.logEnd = logEnd;
-        this.checks = new PacedProbe(withProgress -> check(), scheduler);
+        this.checks = new PacedProbe(
+                withProgress -> check(),
+                () -> calls.admin().ping(broker.address()),
+                calls.connections.owner,
+                scheduler);
     }
 
-    /** Completes when a check that started after this call is done, or after the waiting time. Never fails. */
+    /** Completes when a check that started after this call is done, or the master has failed. Never fails. */
     CompletionStage<Void> run(String usedTopic) {
         topic = usedTopic;
         boolean isCheap = broker.logEndRequest == LogEndRequest.REPLICATION_STATUS
@@ -79,13 +83,17 @@ final class ProgressCheck {
                 return CompletableFuture.completedStage(Outcome.UNANSWERED);
             }
             long end = CommitLogState.offsetOf(mark);
-            return indexedTo(end, before).thenCompose(indexed -> {
-                if (indexed == UNKNOWN) {
-                    return askRuntimeInfo();
-                }
-                broker.says(new BrokerProgress(askedAtNanos, end, Math.min(indexed, end), 0, before.bootMillis()));
-                return CompletableFuture.completedStage(Outcome.ANSWERED);
-            });
+            return indexedTo(end, before)
+                    .thenComposeAsync(
+                            indexed -> {
+                                if (indexed == UNKNOWN) {
+                                    return askRuntimeInfo();
+                                }
+                                broker.reported(new BrokerProgress(
+                                        askedAtNanos, end, Math.min(indexed, end), 0, before.bootMillis()));
+                                return CompletableFuture.completedStage(Outcome.ANSWERED);
+                            },
+                            calls.connections.owner);
         });
     }
 

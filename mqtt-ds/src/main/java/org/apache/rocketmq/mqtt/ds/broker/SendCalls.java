@@ -81,7 +81,9 @@ public final class SendCalls {
 
     /** Notes the messages that are stored in a queue from now on, for as long as a caller keeps the result. */
     OwnOffsets ownOffsetsIn(QueueAddress queue) {
-        return ownOffsets.computeIfAbsent(queue, first -> new OwnOffsets());
+        OwnOffsets own = ownOffsets.computeIfAbsent(queue, first -> new OwnOffsets());
+        own.clear(); // those of a former reader stay until the garbage collector finds them
+        return own;
     }
 
     private CompletionStage<Boolean> trial(@Nullable QueueAddress queue, long timeoutMillis) {

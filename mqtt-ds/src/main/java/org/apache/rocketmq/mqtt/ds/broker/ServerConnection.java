@@ -213,13 +213,19 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void planCheck() {
         if (!isCheckPlanned) {
             isCheckPlanned = true;
-            Future<?> unused = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            long dueNanos = host.nanos() + TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
+            Future<?> unused = loop.schedule(() -> check(dueNanos), CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void check() {
+    private void check(long dueNanos) {
         isCheckPlanned = false;
         long now = host.nanos();
+        long pausedNanos = Math.max(0, now - dueNanos);
+        requests.postponeAll(pausedNanos);
+        if (unsent != null) {
+            unsent.forEach(each -> each.pending().postpone(pausedNanos));
+        }
         if (unsent != null && unsent.stream().anyMatch(each -> each.pending().isLate(now))) {
             end();
         }

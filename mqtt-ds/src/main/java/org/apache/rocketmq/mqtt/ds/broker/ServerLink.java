@@ -121,6 +121,11 @@ final class ServerLink implements ServerConnection.Owner {
         return address;
     }
 
+    @Nullable
+    SocketAddress resolved() {
+        return resolved;
+    }
+
     boolean wasConnected() {
         return resolved != null;
     }
@@ -161,7 +166,7 @@ final class ServerLink implements ServerConnection.Owner {
         }
         List<CompletableFuture<?>> read = new ArrayList<>();
         for (OfLoop each : connectionsOfLoops()) {
-            Pending reading = new Pending(shared.host().nanos(), pending.deadlineNanos, pending.isPatient);
+            Pending reading = pending.copy(shared.host().nanos());
             each.connection.awaitReading(reading, () -> ping(each.connection));
             read.add(reading.answer);
         }

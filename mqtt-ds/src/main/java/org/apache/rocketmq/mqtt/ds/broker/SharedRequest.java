@@ -4,50 +4,40 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.jspecify.annotations.Nullable;
 
-/** Lets callers share a request that starts after their calls. One request runs at a time. Thread-safe. */
+/** Lets callers share a request that starts after their calls. One request runs at a time. One thread owns it. */
 final class SharedRequest {
 
     private final Supplier<CompletionStage<Void>> request;
-    private @Nullable CompletableFuture<Void> running; // guarded by this, like the next field
+    private boolean isRunning;
     private @Nullable CompletableFuture<Void> next;
 
-    /** @param request completes in a limited time */
+    /** @param request completes in a limited time, on the owner's thread */
     SharedRequest(Supplier<CompletionStage<Void>> request) {
         this.request = request;
     }
 
     /** Completes when a request that started after this call is done, also if it failed. */
     CompletionStage<Void> send() {
-        CompletableFuture<Void> mine;
-        synchronized (this) {
-            if (running != null) {
-                if (next == null) {
-                    next = new CompletableFuture<>();
-                }
-                return next;
-            }
-            mine = new CompletableFuture<>();
-            running = mine;
+        CompletableFuture<Void> mine = next == null ? new CompletableFuture<>() : next;
+        next = mine;
+        if (!isRunning) {
+            runNext();
         }
-        run(mine);
         return mine;
     }
 
-    private void run(CompletableFuture<Void> current) {
-        CompletionStage<Void> sent = CompletableFuture.completedStage(request).thenCompose(Supplier::get);
-        CompletionStage<Void> unused = sent.whenComplete((done, fault) -> {
-            CompletableFuture<Void> following;
-            synchronized (this) {
-                following = next;
-                running = following;
-                next = null;
-            }
-            current.complete(null);
-            if (following != null) {
-                run(following);
-            }
-        });
+    private void runNext() {
+        CompletableFuture<Void> callers = next;
+        next = null;
+        isRunning = callers != null;
+        if (callers != null) {
+            CompletionStage<Void> unused = Stages.start(request, Runnable::run).whenComplete((done, fault) -> {
+                callers.complete(null);
+                runNext();
+            });
+        }
     }
 }

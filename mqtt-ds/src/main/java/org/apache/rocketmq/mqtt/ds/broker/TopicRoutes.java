@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -45,15 +45,18 @@ public final class TopicRoutes {
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet(); // unusable topics, logged already
 
-    private volatile @Nullable Set<String> listed; // changed with the lock of this
+    private volatile @Nullable Set<String> listed; // replaced by the owner
+    private boolean isConfirming;
 
-    private final AtomicBoolean confirming = new AtomicBoolean();
+    /** The thread on which the name server answers. */
+    private final Executor owner;
 
     TopicRoutes(NameServerCalls nameServer, BrokerTable brokers, ClusterChoice choice, BrokerAdmin admin) {
         this.nameServer = nameServer;
         this.brokers = brokers;
         this.choice = choice;
         this.admin = admin;
+        this.owner = nameServer.client()::execute;
     }
 
     /** The topics of the gateway's cluster, except those that brokers create for themselves. */
@@ -61,24 +64,27 @@ public final class TopicRoutes {
         return nameServer
                 .members()
                 .thenCompose(members -> nameServer.topics(members, choice.name()))
-                .thenApply(topics -> {
-                    topics.stream()
-                            .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0)
-                            .findFirst()
-                            .ifPresent(topic -> report(
-                                    NAMESPACE_SEPARATOR,
-                                    "topics in namespaces, such as " + topic + ", cannot be reached by MQTT clients"));
-                    Set<String> others = new HashSet<>(topics);
-                    others.removeAll(choice.ownTopics());
-                    if (!others.isEmpty()) { // a name server that has just started knows none
-                        removeIfGone(addListed(others));
-                    }
-                    return others;
-                });
+                .thenApplyAsync(
+                        topics -> {
+                            topics.stream()
+                                    .filter(topic -> topic.indexOf(NAMESPACE_SEPARATOR) > 0)
+                                    .findFirst()
+                                    .ifPresent(topic -> report(
+                                            NAMESPACE_SEPARATOR,
+                                            "topics in namespaces, such as " + topic
+                                                    + ", cannot be reached by MQTT clients"));
+                            Set<String> others = new HashSet<>(topics);
+                            others.removeAll(choice.ownTopics());
+                            if (!others.isEmpty()) { // a name server that has just started knows none
+                                removeIfGone(addListed(others));
+                            }
+                            return others;
+                        },
+                        owner);
     }
 
     /** Returns the known topics that this list lacks. */
-    private synchronized List<String> addListed(Set<String> latest) {
+    private List<String> addListed(Set<String> latest) {
         List<String> lacking =
                 listed().stream().filter(topic -> !latest.contains(topic)).toList();
         Set<String> all = new HashSet<>(latest);
@@ -89,9 +95,10 @@ public final class TopicRoutes {
 
     /** A restarted name server lacks the topics of some brokers. One topic that exists shows that, and ends the check. */
     private void removeIfGone(List<String> lacking) {
-        if (lacking.isEmpty() || !confirming.compareAndSet(false, true)) {
+        if (lacking.isEmpty() || isConfirming) {
             return;
         }
+        isConfirming = true;
         Set<String> gone = new HashSet<>();
         CompletionStage<Boolean> allGone = CompletableFuture.completedStage(true);
         for (String topic : lacking) {
@@ -99,16 +106,18 @@ public final class TopicRoutes {
                     ? isGone(topic).thenApply(isGone -> isGone && gone.add(topic))
                     : CompletableFuture.completedStage(false));
         }
-        allGone.whenComplete((done, fault) -> {
-            if (fault != null) {
-                LOG.debug("topics that the name server lacks stay listed: {}", fault.toString());
-            }
-            removeListed(gone);
-            confirming.set(false);
-        });
+        allGone.whenCompleteAsync(
+                (done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("topics that the name server lacks stay listed: {}", fault.toString());
+                    }
+                    removeListed(gone);
+                    isConfirming = false;
+                },
+                owner);
     }
 
-    private synchronized void removeListed(Set<String> gone) {
+    private void removeListed(Set<String> gone) {
         Set<String> rest = new HashSet<>(listed());
         rest.removeAll(gone);
         listed = Collections.unmodifiableSet(rest);

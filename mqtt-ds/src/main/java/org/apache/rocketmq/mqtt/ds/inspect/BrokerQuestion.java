@@ -3,7 +3,6 @@ package org.apache.rocketmq.mqtt.ds.inspect;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -33,20 +32,14 @@ final class BrokerQuestion {
             return CompletableFuture.failedStage(noAnswer(broker, null));
         }
         long askedAtNanos = cluster.host().nanos();
-        LongSupplier end = () -> cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
-        return cluster.commitLogs()
-                .refreshMark(broker)
-                // It waits only as long as a SUBSCRIBE can, which is half the time of other questions.
-                .thenCompose(done -> end.getAsLong() == StartPoint.UNKNOWN && broker.answers()
-                        ? cluster.commitLogs().refreshMark(broker)
-                        : CompletableFuture.completedStage(null))
-                .thenApply(done -> {
-                    long found = end.getAsLong();
-                    if (found == StartPoint.UNKNOWN) {
-                        throw noAnswer(broker, null);
-                    }
-                    return found;
-                });
+
+        return cluster.commitLogs().refreshMark(broker).thenApply(done -> {
+            long found = cluster.commitLogs().marksSince(askedAtNanos).at(broker.name());
+            if (found == StartPoint.UNKNOWN) {
+                throw noAnswer(broker, null);
+            }
+            return found;
+        });
     }
 
     static GatewayException noAnswer(Broker broker, @Nullable Throwable cause) {

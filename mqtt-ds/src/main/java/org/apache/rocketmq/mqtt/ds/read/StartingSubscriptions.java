@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
@@ -19,14 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class StartingSubscriptions {
 
-    private static final long LONGEST_WAIT_MILLIS = 200;
+    private static final long CHECK_MILLIS = 200;
 
     private final Map<QueueName, NextMessage> waiting = new ConcurrentHashMap<>();
 
     private final BiConsumer<Long, Runnable> after;
+    private final BooleanSupplier brokersWork;
 
-    /** @param after runs a task after some milliseconds */
-    StartingSubscriptions(BiConsumer<Long, Runnable> after) {
+    /**
+     * @param after runs a task after some milliseconds
+     * @param brokersWork false if a send may wait for a broker that has failed
+     */
+    StartingSubscriptions(BiConsumer<Long, Runnable> after, BooleanSupplier brokersWork) {
+        this.brokersWork = brokersWork;
         this.after = after;
     }
 
@@ -60,8 +66,8 @@ final class StartingSubscriptions {
         CompletionStage<?> earlier = lastSend.get(); // after the entry is there, so that no send falls in between
         return CompletableFuture.completedStage(queue)
                 .thenCompose(begun -> askEnds.get())
-                .thenCompose(ends -> answerOf(earlier, next).thenApply(answered -> ends))
-                .thenCompose(ends -> answerOf(next.send, next).thenApply(answered -> ends))
+                .thenCompose(
+                        ends -> answerOf(earlier, next).thenCombine(answerOf(next.send, next), (one, other) -> ends))
                 .whenComplete((ends, fault) -> waiting.computeIfPresent(
                         queue, (name, entry) -> entry == next && --entry.subscriptions == 0 ? null : entry))
                 .thenApply(ends -> {
@@ -83,10 +89,21 @@ final class StartingSubscriptions {
             return CompletableFuture.completedStage(true);
         }
         CompletionStage<?> unused = send.whenComplete((done, fault) -> answered.complete(true));
-        if (!answered.isDone()) {
-            after.accept(LONGEST_WAIT_MILLIS, () -> answered.complete(false));
-        }
+        watch(answered);
         return answered;
+    }
+
+    /** A failed broker must not stop subscriptions. They start at the reported ends then, before any later message. */
+    private void watch(CompletableFuture<Boolean> answered) {
+        if (!answered.isDone()) {
+            after.accept(CHECK_MILLIS, () -> {
+                if (brokersWork.getAsBoolean()) {
+                    watch(answered);
+                } else {
+                    answered.complete(false);
+                }
+            });
+        }
     }
 
     /** This gateway has begun to store a message. */

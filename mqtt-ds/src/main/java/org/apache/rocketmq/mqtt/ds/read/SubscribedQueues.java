@@ -72,7 +72,8 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
         this.earlyArrivals = new EarlyArrivals(cluster.host()::nanos);
         this.endRequests = new Allowance(END_REQUESTS_PER_MINUTE, cluster.host().nanos());
         this.cluster = cluster;
-        this.starting = new StartingSubscriptions(scheduler::after);
+        this.starting = new StartingSubscriptions(
+                scheduler::after, () -> cluster.possible().stream().allMatch(Broker::takesMessages));
         this.startRequests =
                 new StartPointRequests(cluster.commitLogs()::refreshMarks, scheduler::after, cluster.host()::nanos);
         this.bursts = bursts;

@@ -33,7 +33,7 @@ public final class Brokers {
     /** The broker answers a poll, so that it {@linkplain Broker#isKnown is known}. */
     public static Broker polled(Broker broker, long commitLogOffset) {
         broker.reaches(commitLogOffset);
-        broker.says(BrokerProgress.of(0, commitLogOffset, Map.of(), false));
+        broker.reported(BrokerProgress.of(0, commitLogOffset, Map.of(), false));
         return broker;
     }
 
@@ -42,7 +42,7 @@ public final class Brokers {
         CommitLogState loss = lossAt(broker, commitLogOffset);
         boolean isLoss = loss != null && broker.begin(loss);
         broker.reaches(commitLogOffset);
-        broker.doubts.checked(broker.doubts.absences());
+        broker.doubts.checked(broker.doubts.absences(), commitLogOffset);
         return isLoss;
     }
 

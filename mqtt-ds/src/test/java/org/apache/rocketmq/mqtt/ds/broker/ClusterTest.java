@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterTest {
 
     private static final String TOPIC = "parent";
+    private static final int PING = RequestCode.GET_MAX_OFFSET;
 
     private final ThreadScheduler scheduler = new ThreadScheduler("test-scheduler");
     private final InMemoryMetadata metadata = new InMemoryMetadata(new InMemoryRoutes());
@@ -81,7 +83,7 @@ final class ClusterTest {
                 .hasMessageContaining("does not say where its commit log ends")
                 .cause()
                 .satisfies(fault -> assertThat(BrokerCalls.wasNotSent(fault)).isTrue());
-        assertThat(learned.asked()).containsOnly(RequestCode.GET_BROKER_RUNTIME_INFO);
+        assertThat(learned.asked()).containsOnly(RequestCode.GET_BROKER_RUNTIME_INFO, PING);
     }
 
     @Test
@@ -182,7 +184,10 @@ final class ClusterTest {
 
         assertThat(cluster.commitLogs().refreshAll()).isCompletedWithValue(last);
         done(cluster.refresh());
-        assertThat(known.asked()).as("at the start, and one that is still open").hasSizeLessThanOrEqualTo(2);
+        assertThat(known.asked())
+                .filteredOn(code -> code != PING)
+                .as("at the start, and one that is still open")
+                .hasSizeLessThanOrEqualTo(2);
 
         known.endsAt(900);
         done(cluster.commitLogs().refresh(Objects.requireNonNull(cluster.broker("broker-a"))));
@@ -207,10 +212,24 @@ final class ClusterTest {
         CompletionStage<?> unused = cluster.calls().admin().probe(broker);
         done(cluster.commitLogs().refreshMark(broker));
         await().until(() -> !known.asked().isEmpty());
-        assertThat(known.asked()).hasSize(1);
+        assertThat(known.asked()).filteredOn(code -> code != PING).hasSize(1);
 
         known.endsAt(900);
         await().until(() -> done(cluster.commitLogs().refreshAll()).at("broker-a") == 900);
+    }
+
+    @Test
+    void subscriptionsAndResumedSessionsWaitForASlowBroker() throws Exception {
+        done(cluster.start(60_000));
+        known.queuesEndAt(0).ignores(RequestCode.GET_BROKER_RUNTIME_INFO);
+
+        CompletionStage<StartPoint> subscribed = cluster.commitLogs().refreshAll();
+        CompletionStage<StartPoint> resumed = cluster.commitLogs().currentMarks(System.nanoTime());
+        await().atMost(20, SECONDS).until(() -> Collections.frequency(known.asked(), PING) >= 8);
+        known.endsAt(900);
+
+        assertThat(done(subscribed).at("broker-a")).isEqualTo(900);
+        assertThat(done(resumed).at("broker-a")).isEqualTo(900);
     }
 
     @Test

@@ -57,7 +57,7 @@ final class CommitLogStateStoreTest {
     }
 
     @Test
-    void savesAGenerationLaterIfTheMetadataDoesNotAnswer() {
+    void startsNoGenerationAndNoTermWithoutTheMetadata() {
         boolean[] away = {true};
         CommitLogStateStore store = new CommitLogStateStore(new Bookmarks() {
             @Override
@@ -78,12 +78,15 @@ final class CommitLogStateStoreTest {
             }
         });
         Brokers.endsAt(broker, 9_000_000);
-        done(store.begin(broker, Objects.requireNonNull(Brokers.lossAt(broker, 700))));
-        Brokers.endsAt(broker, 700);
-        assertThat(store.save(List.of(broker)).toCompletableFuture()).isCompletedExceptionally();
+        CommitLogState next = Objects.requireNonNull(Brokers.lossAt(broker, 700));
+
+        assertThat(store.begin(broker, next)).isCompletedExceptionally();
+        assertThat(store.enter(broker, broker.logState().inTerm(new MasterTerm(2, 0), 0)))
+                .isCompletedExceptionally();
+
         away[0] = false;
-        done(store.save(List.of(broker)));
-        assertThat(restored().commitLog()).isEqualTo(broker.commitLog());
+        done(store.begin(broker, next));
+        assertThat(restored().commitLog()).isEqualTo(next);
     }
 
     @Test
@@ -94,7 +97,7 @@ final class CommitLogStateStoreTest {
         b.sees(5_000);
         assertThat(a.loses(1_000)).isTrue();
         assertThat(b.loses(1_200)).as("comes too late").isFalse();
-        done(b.store.adopt(List.of(b.broker)));
+        done(b.store.adopt(List.of(b.broker), Runnable::run));
         assertThat(b.broker.positionOf(900)).isEqualTo(a.broker.positionOf(900));
         assertThat(b.broker.positionOf(1_200)).isEqualTo(a.broker.positionOf(1_200));
         assertThat(Brokers.lossAt(b.broker, 1_200)).as("finds no other loss").isNull();
@@ -108,13 +111,19 @@ final class CommitLogStateStoreTest {
         b.sees(5_000);
         a.loses(1_000);
         assertThat(Brokers.lossAt(b.broker, 6_000)).as("finds none by itself").isNull();
-        assertThat(b.store.adopt(List.of(b.broker)).toCompletableFuture().join())
+        assertThat(b.store
+                        .adopt(List.of(b.broker), Runnable::run)
+                        .toCompletableFuture()
+                        .join())
                 .containsExactly(b.broker);
         Brokers.endsAt(b.broker, 6_000);
         assertThat(b.broker.positionOf(5_500))
                 .isEqualTo(a.broker.positionOf(5_500))
                 .isGreaterThan(5_500);
-        assertThat(b.store.adopt(List.of(b.broker)).toCompletableFuture().join())
+        assertThat(b.store
+                        .adopt(List.of(b.broker), Runnable::run)
+                        .toCompletableFuture()
+                        .join())
                 .as("once")
                 .isEmpty();
     }
@@ -126,7 +135,7 @@ final class CommitLogStateStoreTest {
         a.sees(5_000);
         b.sees(7_000);
         a.broker.sawMessageAt(a.broker.positionOf(6_000));
-        done(a.store.adopt(List.of(a.broker)));
+        done(a.store.adopt(List.of(a.broker), Runnable::run));
         done(a.store.save(List.of(a.broker)));
         assertThat(restored().mark()).isEqualTo(7_000);
         assertThat(a.broker.mark()).as("other nodes know more messages").isEqualTo(7_000);
@@ -145,7 +154,7 @@ final class CommitLogStateStoreTest {
         Brokers.endsAt(b.broker, 3_000);
         done(a.store.save(List.of(a.broker)));
         assertThat(b.store.save(List.of(b.broker)).toCompletableFuture().join()).containsExactly(b.broker);
-        done(b.store.adopt(List.of(b.broker)));
+        done(b.store.adopt(List.of(b.broker), Runnable::run));
         assertThat(b.broker.firstMark()).isEqualTo(1_000);
         assertThat(b.broker.mark()).isEqualTo(3_000);
         done(b.store.save(List.of(b.broker)));
@@ -161,7 +170,7 @@ final class CommitLogStateStoreTest {
         Brokers.endsAt(b.broker, 8_000); // started without the metadata, at 8,000
         a.loses(8_500);
         assertThat(b.store.save(List.of(b.broker)).toCompletableFuture().join()).containsExactly(b.broker);
-        done(b.store.adopt(List.of(b.broker)));
+        done(b.store.adopt(List.of(b.broker), Runnable::run));
         assertThat(b.broker.positionOf(8_200)).isEqualTo(a.broker.positionOf(8_200));
         assertThat(b.broker.positionOf(8_600)).isEqualTo(a.broker.positionOf(8_600));
     }
@@ -187,7 +196,7 @@ final class CommitLogStateStoreTest {
         void sees(long end) {
             Brokers.endsAt(broker, end);
             done(store.save(List.of(broker)));
-            done(store.adopt(List.of(broker)));
+            done(store.adopt(List.of(broker), Runnable::run));
             done(store.save(List.of(broker)));
         }
 

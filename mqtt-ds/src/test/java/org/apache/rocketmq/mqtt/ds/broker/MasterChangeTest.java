@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -224,9 +225,12 @@ final class MasterChangeTest {
         firstMaster("");
         Cluster gateway = gateway();
 
-        newMaster("", RUNNING, END);
-        long now = BOOT + Duration.ofDays(1).toMillis();
-        queue(now - 600_000, 6_900, now + 600_000, 7_000);
+        newMaster("brokerIP1=127.0.0.1\nlistenPort=2", RUNNING, END);
+        List<byte[]> messages = new ArrayList<>();
+        for (long offset = 5_000; offset < END; offset += 100) {
+            messages.add(message(BOOT + 1, offset, offset < 7_000 ? 1 : 2)); // their times tell nothing
+        }
+        queue(messages, BOOT + 1);
 
         assertNewFrom(7_000, checked(gateway));
     }
@@ -254,6 +258,39 @@ final class MasterChangeTest {
         done(metadata.saveIf(Map.of(), Map.of("broker/broker-a/mark", 11_000L)));
 
         assertThat(checked(gateway()).mark()).isEqualTo(END);
+    }
+
+    @Test
+    void waitsUntilTheFirstMessageOfANewMasterIsIndexed() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        Map<String, String> lagging = new HashMap<>(runtimeInfo(END, BOOT, JUST_STARTED, END - 7_000));
+        lagging.put("dispatchBehindBytes", Long.toString(END - 7_000));
+        server.reports(lagging, "");
+        queue(BOOT - 2, 6_800, BOOT - 1, 6_900);
+
+        broker(gateway).wasAway();
+        done(gateway.commitLogs().refreshMark(broker(gateway)));
+        assertThat(broker(gateway).isSuspect()).isTrue();
+
+        queue(BOOT - 1, 6_900, BOOT + 1, 7_000);
+        newMaster("", JUST_STARTED, END - 7_000);
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    @Test
+    void doubtsAMasterThatWasSilentUntilItsSlaveCopiesSomethingNew() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        broker(gateway).logEndRequest = LogEndRequest.REPLICATION_STATUS;
+        server.replicates(MARK, MARK);
+        checkedAfterSilence(gateway);
+
+        server.replicates(END, MARK);
+        assertThat(withoutDoubts(gateway).doubts.mayBeReplaced()).isTrue();
+
+        server.replicates(END, MARK + 100);
+        assertThat(withoutDoubts(gateway).doubts.mayBeReplaced()).isFalse();
     }
 
     private static void assertNewFrom(long offset, Broker broker) {
@@ -295,10 +332,13 @@ final class MasterChangeTest {
 
     /** The only queue has two messages. Like RocketMQ 4.9, the search by time returns the earlier one. */
     private void queue(long firstMillis, long firstOffset, long secondMillis, long secondOffset) throws Exception {
-        List<byte[]> messages = List.of(message(firstMillis, firstOffset), message(secondMillis, secondOffset));
+        queue(List.of(message(firstMillis, firstOffset, 1), message(secondMillis, secondOffset, 1)), secondMillis);
+    }
+
+    private void queue(List<byte[]> messages, long lastMillis) {
         TopicOffset offsets = new TopicOffset();
         offsets.setMaxOffset(messages.size());
-        offsets.setLastUpdateTimestamp(secondMillis);
+        offsets.setLastUpdateTimestamp(lastMillis);
         TopicStatsTable table = new TopicStatsTable();
         table.getOffsetTable().put(new MessageQueue("t", "broker-a", 0), offsets);
         SearchOffsetResponseHeader found = new SearchOffsetResponseHeader();
@@ -315,11 +355,11 @@ final class MasterChangeTest {
                 });
     }
 
-    private static byte[] message(long storedMillis, long commitLogOffset) throws Exception {
+    private static byte[] message(long storedMillis, long commitLogOffset, int port) throws Exception {
         MessageExt message = new MessageExt();
         message.setTopic("t");
         message.setBody(new byte[1]);
-        message.setBornHost(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 1));
+        message.setBornHost(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
         message.setStoreHost(message.getBornHost());
         message.setStoreTimestamp(storedMillis);
         message.setCommitLogOffset(commitLogOffset);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.PacedProbe.Outcome;
@@ -19,10 +20,11 @@ final class PacedProbeTest {
     private final List<Long> pauseMillis = new ArrayList<>();
     private final List<CompletableFuture<Outcome>> sent = new ArrayList<>();
     private final List<Boolean> withProgress = new ArrayList<>();
-    private final PacedProbe probe = new PacedProbe(this::request, new Scheduler() {
+    private boolean answersPings;
+    private final PacedProbe probe = new PacedProbe(this::request, this::ping, Runnable::run, new Scheduler() {
         @Override
         public void after(long delayMillis, Runnable task) {
-            if (delayMillis == PacedProbe.WAIT_MILLIS) {
+            if (delayMillis == PacedProbe.PERIOD_MILLIS) {
                 waits.after(delayMillis, task);
             } else {
                 pauseMillis.add(delayMillis);
@@ -87,13 +89,49 @@ final class PacedProbeTest {
         end(Outcome.REFUSED);
         pauses.run();
         assertThat(caller).isNotDone();
-
-        waits.run();
+        passPeriods(PacedProbe.PERIODS_OF_REFUSALS);
         end(Outcome.REFUSED);
         pauses.run();
 
         assertThat(caller).isCompleted();
         assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void waitsForASlowServerThatAnswersPings() {
+        answersPings = true;
+        CompletableFuture<Void> caller = send(false);
+
+        passPeriods(PacedProbe.PERIODS_UNTIL_STUCK - 1);
+        assertThat(caller).isNotDone();
+        assertThat(probe.isLate()).isFalse();
+
+        end(Outcome.ANSWERED);
+        assertThat(caller).isCompleted();
+        assertThat(pauseMillis).isEmpty();
+    }
+
+    @Test
+    void aServerThatAnswersOnlyPingsDoesNotHoldCallersForEver() {
+        answersPings = true;
+        CompletableFuture<Void> caller = send(false);
+
+        passPeriods(PacedProbe.PERIODS_UNTIL_STUCK);
+
+        assertThat(caller).isCompleted();
+        assertThat(probe.isLate()).isTrue();
+    }
+
+    private void passPeriods(int count) {
+        for (int i = 0; i < count; i++) {
+            waits.run();
+        }
+    }
+
+    private CompletionStage<?> ping() {
+        return answersPings
+                ? CompletableFuture.completedStage(true)
+                : CompletableFuture.failedStage(new TimeoutException());
     }
 
     private void answerLate() {

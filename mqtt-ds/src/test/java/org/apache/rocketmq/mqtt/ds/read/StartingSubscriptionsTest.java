@@ -18,7 +18,9 @@ final class StartingSubscriptionsTest {
     private static final QueueName QUEUE = new QueueName("q");
 
     private final List<Runnable> timeouts = new ArrayList<>();
-    private final StartingSubscriptions starting = new StartingSubscriptions((millis, task) -> timeouts.add(task));
+    private boolean brokersWork = true;
+    private final StartingSubscriptions starting =
+            new StartingSubscriptions((millis, task) -> timeouts.add(task), () -> brokersWork);
     private final CompletableFuture<StartPoint> ends = new CompletableFuture<>();
 
     private static StartPoint at(long position) {
@@ -86,10 +88,14 @@ final class StartingSubscriptionsTest {
     }
 
     @Test
-    void doesNotDependOnASendWithoutAnswer() {
+    void waitsForASlowSendUntilABrokerFails() {
         CompletableFuture<StartPoint> start = subscribe();
         starting.onSend(List.of(QUEUE), new CompletableFuture<>());
         ends.complete(at(400));
+        timeouts.remove(0).run();
+        assertThat(start).isNotDone();
+
+        brokersWork = false;
         timeouts.forEach(Runnable::run);
         assertThat(start).isCompletedWithValue(at(400));
     }

@@ -22,7 +22,7 @@ import org.apache.rocketmq.remoting.protocol.header.SendMessageRequestHeaderV2;
 import org.apache.rocketmq.remoting.protocol.header.SendMessageResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** The light queues of a broker, and the pulls that wait for messages. Keeps all messages. Thread-safe. */
+/** The light queues of a broker, and the pulls that wait for messages. Keeps all messages. One thread owns it. */
 final class MemoryLightQueues {
 
     private static final InetSocketAddress HOST = new InetSocketAddress("127.0.0.1", 0);
@@ -32,23 +32,22 @@ final class MemoryLightQueues {
     private final Map<String, HeldPull> held = new HashMap<>();
     private long commitLogEnd = 1;
 
-    /** Sends the response to a request whose connection may belong to another thread. */
     interface Answer {
         void send(RemotingCommand response);
     }
 
     private record HeldPull(PullMessageRequestHeader request, Answer answer) {}
 
-    synchronized long commitLogEnd() {
+    long commitLogEnd() {
         return commitLogEnd;
     }
 
-    synchronized long end(String queue) {
+    long end(String queue) {
         return queues.getOrDefault(queue, List.of()).size();
     }
 
     /** Adds a message to the light queues that its properties name, and answers the pulls that wait for it. */
-    synchronized RemotingCommand store(SendMessageRequestHeaderV2 request, byte[] body) {
+    RemotingCommand store(SendMessageRequestHeaderV2 request, byte[] body) {
         Map<String, String> properties = MessageDecoder.string2messageProperties(request.getI());
         String names = properties.getOrDefault(MessageConst.PROPERTY_INNER_MULTI_DISPATCH, "");
         for (String name : names.split(",", -1)) {
@@ -85,7 +84,8 @@ final class MemoryLightQueues {
     }
 
     /** @return null if the pull waits for a message. The queue has one reader, so at most one pull waits */
-    synchronized @Nullable RemotingCommand pull(PullMessageRequestHeader request, Answer later) {
+    @Nullable
+    RemotingCommand pull(PullMessageRequestHeader request, Answer later) {
         if (request.getQueueOffset() >= end(request.getTopic()) && PullSysFlag.hasSuspendFlag(request.getSysFlag())) {
             held.put(request.getTopic(), new HeldPull(request, later));
             return null;

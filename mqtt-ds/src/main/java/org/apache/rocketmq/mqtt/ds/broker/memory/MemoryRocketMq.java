@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.common.internal.Host;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A name server and a broker on one port of 127.0.0.1. They have every topic, and answer only the requests that storing
- * and reading messages needs. Each connection has a thread, which also answers the held pulls of other connections.
+ * and reading messages needs. Each connection has a thread that reads, and one thread answers for all.
  */
 public final class MemoryRocketMq implements AutoCloseable {
 
@@ -45,12 +46,14 @@ public final class MemoryRocketMq implements AutoCloseable {
     private static final String BROKER = "memory";
 
     private final Host host;
+    private final ExecutorService owner;
     private final ServerSocket server;
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final MemoryLightQueues queues = new MemoryLightQueues();
 
     public MemoryRocketMq(Host host) throws IOException {
         this.host = host;
+        this.owner = host.newPool("memory-rocketmq", 1, Integer.MAX_VALUE);
         server = new ServerSocket(0, 0, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
         runOnNewThread(this::accept);
     }
@@ -86,13 +89,21 @@ public final class MemoryRocketMq implements AutoCloseable {
                 byte[] frame = new byte[in.readInt()];
                 in.readFully(frame);
                 RemotingCommand request = RemotingCommand.decode(frame);
-                RemotingCommand response = answer(request, each -> send(connection, request, each));
-                if (response != null) {
-                    send(connection, request, response);
-                }
+                owner.execute(() -> handle(connection, request));
             }
-        } catch (IOException | RemotingCommandException e) {
+        } catch (IOException | RemotingCommandException | RejectedExecutionException e) {
             LOG.debug("connection closed", e); // by the gateway
+        }
+    }
+
+    private void handle(Socket connection, RemotingCommand request) {
+        try {
+            RemotingCommand response = answer(request, each -> send(connection, request, each));
+            if (response != null) {
+                send(connection, request, response);
+            }
+        } catch (RemotingCommandException e) {
+            send(connection, request, RemotingCommand.createResponseCommand(ResponseCode.SYSTEM_ERROR, e.toString()));
         }
     }
 
@@ -102,9 +113,7 @@ public final class MemoryRocketMq implements AutoCloseable {
         response.markResponseType();
         byte[] frame = response.encode().array();
         try {
-            synchronized (connection) {
-                connection.getOutputStream().write(frame);
-            }
+            connection.getOutputStream().write(frame);
         } catch (IOException e) {
             LOG.debug("no answer to request {}", request.getCode(), e);
         }
@@ -171,6 +180,7 @@ public final class MemoryRocketMq implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        owner.shutdownNow();
         server.close();
         for (Socket connection : connections) {
             connection.close();
