@@ -42,6 +42,15 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The model of the broker filters by property. -->
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-filter</artifactId>
+      <version>${rocketmq.version}</version>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-mqtt</artifactId>
     </dependency>

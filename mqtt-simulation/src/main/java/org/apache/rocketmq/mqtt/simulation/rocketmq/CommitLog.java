@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.rocketmq;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+/** The messages on the disk of a server, and the next offset of each queue. It outlives the processes. */
+final class CommitLog {
+    private final List<StoredMessage> messages = new ArrayList<>();
+    private final Map<Long, StoredMessage> byOffset = new HashMap<>();
+    private final Map<QueueKey, Long> nextOffsets = new HashMap<>();
+    private List<EpochEntry> epochs = List.of();
+    private int flushed;
+
+    int count() { return messages.size(); }
+
+    StoredMessage get(int number) { return messages.get(number); }
+
+    List<StoredMessage> from(int number) { return List.copyOf(messages.subList(number, count())); }
+
+    @Nullable StoredMessage at(long offset) { return byOffset.get(offset); }
+
+    boolean contains(StoredMessage message) { return message.equals(at(message.offset())); }
+
+    long end() { return endOf(count()); }
+
+    /** The offset behind so many messages. */
+    long endOf(int count) { return count == 0 ? 0 : get(count - 1).end(); }
+
+    long nextOffset(QueueKey queue) { return nextOffsets.getOrDefault(queue, 0L); }
+
+    void append(StoredMessage message) {
+        messages.add(message);
+        byOffset.put(message.offset(), message);
+        message.queues.forEach(queue -> nextOffsets.merge(queue, 1L, Long::sum));
+    }
+
+    void flush() { flushed = count(); }
+
+    void loseUnflushed() { truncate(flushed); }
+
+    /** Removes the messages that the master does not have. */
+    void truncateLike(List<StoredMessage> ofMaster) {
+        int common = Math.min(count(), ofMaster.size());
+        while (common > 0 && !get(common - 1).equals(ofMaster.get(common - 1))) {
+            common--;
+        }
+        truncate(common);
+    }
+
+    private void truncate(int kept) {
+        while (count() > kept) {
+            StoredMessage last = messages.remove(count() - 1);
+            byOffset.remove(last.offset());
+            last.queues.forEach(queue -> nextOffsets.merge(queue, -1L, Long::sum));
+        }
+        flushed = Math.min(flushed, kept);
+        adopt(epochs);
+    }
+
+    List<EpochEntry> epochs() { return epochs; }
+
+    /** Keeps the epochs that this log has reached. */
+    void adopt(List<EpochEntry> all) {
+        epochs = all.stream().filter(each -> each.getStartOffset() <= end()).toList();
+    }
+
+    void beginEpoch(int epoch) {
+        List<EpochEntry> all = new ArrayList<>(epochs);
+        if (!all.isEmpty()) {
+            EpochEntry last = all.remove(all.size() - 1);
+            all.add(new EpochEntry(last.getEpoch(), last.getStartOffset(), end()));
+        }
+        all.add(new EpochEntry(epoch, end()));
+        adopt(all);
+    }
+}

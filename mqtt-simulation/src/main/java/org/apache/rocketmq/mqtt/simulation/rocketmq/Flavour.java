@@ -1,0 +1,12 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.rocketmq;
+
+/** The release of RocketMQ that a model follows. */
+public enum Flavour {
+    V4_9("V4_9_7"),
+    V5("V5_5_0");
+
+    final String version;
+
+    Flavour(String version) { this.version = version; }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.rocketmq;
+
+import java.util.List;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
+import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.statictopic.TopicConfigAndQueueMapping;
+import org.apache.rocketmq.common.TopicConfig;
+import org.apache.rocketmq.common.message.MessageQueue;
+/** Answers the requests that read the index or the commit log, except pulls. */
+record Queries(BrokerProcess broker) {
+    private static final int MOST_WITH_KEY = 64;
+
+    void maxOffset(Request request) {
+        QueueKey queue = request.queue();
+        boolean staysMissing = broker.setup.isV5() && !broker.index.has(queue);
+        request.answer(ResponseCode.SUCCESS, null, "offset", staysMissing ? 0 : broker.index.open(queue).size());
+    }
+
+    void entries(Request request) {
+        QueueKey key = request.queue();
+        if (!broker.index.has(key)) {
+            request.refuse(ResponseCode.SYSTEM_ERROR, key.id() + "@" + key.topic() + " is not exist!");
+            return;
+        }
+        List<StoredMessage> queue = broker.index.open(key);
+        long first = request.number("index");
+        if (first >= queue.size()) {
+            request.refuse(ResponseCode.SUCCESS, "Index " + first + " of " + key.id() + "@" + key.topic() + " is not exist!");
+            return;
+        }
+        QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
+        body.setMaxQueueIndex(queue.size());
+        body.setQueueData(queue.stream().skip(first).limit(request.number("count")).map(Queries::entry).toList());
+        request.succeed(body.encode());
+    }
+
+    private static ConsumeQueueData entry(StoredMessage message) {
+        ConsumeQueueData entry = new ConsumeQueueData();
+        entry.setPhysicOffset(message.offset());
+        entry.setPhysicSize(message.size());
+        return entry;
+    }
+
+    /** RocketMQ 5 finds the first message since the time. 4.9 finds any message of that time, or else the nearest. */
+    void offsetByTime(Request request) {
+        List<StoredMessage> queue = broker.index.open(request.queue());
+        long millis = request.number("timestamp");
+        int low = 0;
+        int high = queue.size();
+        while (low < high) {
+            int middle = (low + high - 1) / 2;
+            long stored = queue.get(middle).storedMillis();
+            if (stored < millis) {
+                low = middle + 1;
+            } else {
+                high = middle;
+                low = stored == millis && !broker.setup.isV5() ? middle : low;
+            }
+        }
+        boolean takesEarlier = !broker.setup.isV5() && low > 0 && (low == queue.size() || millis - queue.get(low - 1).storedMillis() <= queue.get(low).storedMillis() - millis);
+        request.answer(ResponseCode.SUCCESS, null, "offset", takesEarlier ? low - 1 : low);
+    }
+
+    void messageAt(Request request) {
+        long offset = request.number("offset");
+        StoredMessage message = broker.server.log.at(offset);
+        if (message != null) {
+            request.succeed(StoredMessage.encode(List.of(message)));
+        } else {
+            request.refuse(ResponseCode.SYSTEM_ERROR, "can not find message by the offset, " + offset);
+        }
+    }
+
+    void withKey(Request request) {
+        long from = request.number("beginTimestamp");
+        long to = request.number("endTimestamp");
+        List<StoredMessage> found = broker.index.withKey(request.text("topic"), request.text("key")).stream().filter(each -> each.storedMillis() >= from && each.storedMillis() <= to).toList();
+        StoredMessage last = broker.index.lastWithKey();
+        if (found.isEmpty() || last == null) {
+            request.refuse(ResponseCode.QUERY_NOT_FOUND, "can not find message");
+            return;
+        }
+        int count = Math.min(found.size(), Math.min(MOST_WITH_KEY, (int) request.number("maxNum")));
+        request.answer(ResponseCode.SUCCESS, StoredMessage.encode(found.subList(found.size() - count, found.size())), "indexLastUpdatePhyoffset", last.offset(), "indexLastUpdateTimestamp", last.storedMillis());
+    }
+
+    void topicStats(Request request) {
+        String topic = request.text("topic");
+        TopicStatsTable table = new TopicStatsTable();
+        for (int id = 0; id < broker.server.queuesOf(topic); id++) {
+            List<StoredMessage> queue = broker.index.open(new QueueKey(topic, id));
+            TopicOffset offsets = new TopicOffset();
+            offsets.setMaxOffset(queue.size());
+            offsets.setLastUpdateTimestamp(queue.isEmpty() ? 0 : queue.get(queue.size() - 1).storedMillis());
+            table.getOffsetTable().put(new MessageQueue(topic, broker.group.name(), id), offsets);
+        }
+        if (table.getOffsetTable().isEmpty()) {
+            request.refuseTopic(topic);
+        } else {
+            request.succeed(table.encode());
+        }
+    }
+
+    void topicConfig(Request request) {
+        String topic = request.text("topic");
+        int queues = broker.server.queuesOf(topic);
+        if (queues == 0) {
+            request.refuseTopic(topic);
+        } else {
+            request.succeed(RemotingSerializable.encode(new TopicConfigAndQueueMapping(new TopicConfig(topic, queues, queues), null)));
+        }
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.rocketmq;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import java.time.Duration;
+import java.nio.ByteBuffer;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+/** A name server and its brokers, and what a backend service or a checker can do with them. */
+public final class RocketMq {
+    static final String CLUSTER = "DefaultCluster";
+
+    private static final Duration SEND_TIMEOUT = Duration.ofSeconds(5);
+
+    final World world;
+    final SimNetwork network;
+    final NameServer nameServer;
+
+    private final List<BrokerGroup> brokers = new ArrayList<>();
+    private Consumer<StoredMessage> onStored = message -> {};
+    private Consumer<byte[]> onDestroyed = body -> {};
+    private Consumer<byte[]> onEntryDestroyed = body -> {};
+    private long sent;
+
+    public RocketMq(World world, SimNetwork network, Machine nameServer) {
+        this.world = world;
+        this.network = network;
+        this.nameServer = new NameServer(this, nameServer);
+    }
+
+    /** The value of {@code NAMESRV_ADDR}. */
+    public String address() { return nameServer.machine.ip().getHostAddress() + ":" + NameServer.PORT; }
+
+    /** Starts a broker. The first machine has its first master. */
+    public BrokerGroup addBroker(String name, BrokerSetup setup, List<Machine> machines) {
+        BrokerGroup broker = new BrokerGroup(this, name, setup, machines);
+        brokers.add(broker);
+        broker.start();
+        return broker;
+    }
+
+    public List<BrokerGroup> brokers() { return List.copyOf(brokers); }
+
+    /** Creates a topic on all brokers. The name server knows it at once. */
+    public void createTopic(String topic, int queues) {
+        for (BrokerGroup broker : brokers) {
+            broker.topics.put(topic, queues);
+            broker.publishRoutes();
+        }
+    }
+
+    /** Afterwards it takes up to 30 seconds until all brokers have registered. */
+    public void restartNameServer(Duration time) { nameServer.restart(time); }
+
+    public void pauseNameServer(Duration time) { nameServer.pause(time); }
+
+    /** Whether all faults have ended, and all servers are registered and have caught up. */
+    public boolean isHealthy() { return nameServer.answers() && brokers.stream().allMatch(BrokerGroup::isHealthy); }
+
+    /** Sends as a backend service, once, to the first queue of the first broker. Fails unless the answer is SEND_OK. */
+    public CompletableFuture<Void> send(String topic, Map<String, String> properties, byte[] body) {
+        Server master = brokers.get(0).roles.master();
+        Map<String, String> all = new TreeMap<>(properties);
+        all.putIfAbsent(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, String.format(Locale.ROOT, "BAC%029X", ++sent));
+        Map<String, String> header = Map.of(Sends.TOPIC, topic, Sends.QUEUE_ID, "0", Sends.BORN_MILLIS, Long.toString(master.machine.millis()), Sends.PROPERTIES, MessageDecoder.messageProperties2String(all));
+        CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
+        Request request = new Request(RequestCode.SEND_MESSAGE_V2, header, ByteBuffer.wrap(body), response -> after(Duration.ZERO, () -> answer.complete(response)));
+        master.ifRunning(broker -> broker.after(0, () -> broker.handle(request)));
+        after(SEND_TIMEOUT, () -> {
+            if (!answer.isDone()) {
+                answer.completeExceptionally(new TimeoutException("no answer from " + master.address));
+            }
+        });
+        return answer.thenAccept(response -> {
+            if (response.getCode() != ResponseCode.SUCCESS) {
+                throw new IllegalStateException("code " + response.getCode() + ", " + response.getRemark());
+            }
+        });
+    }
+
+    /** The messages of a topic at the present masters, by broker and then in the order of the log. */
+    public List<byte[]> bodies(String topic) {
+        return messages().filter(each -> each.topic().equals(topic)).map(StoredMessage::body).toList();
+    }
+
+    private Stream<StoredMessage> messages() { return brokers.stream().flatMap(broker -> broker.roles.master().log.from(0).stream()); }
+
+    public void onStored(Consumer<StoredMessage> listener) { onStored = onStored.andThen(listener); }
+
+    /**
+     * Tells what a master lacks of the messages that were acknowledged or readable, within a second of its election.
+     *
+     * @param message gets the body of a message that no master has
+     * @param entry gets the body of a message that a master has, if a copy of it or a reference to it is lost
+     */
+    public void onDestroyed(Consumer<byte[]> message, Consumer<byte[]> entry) {
+        onDestroyed = onDestroyed.andThen(message);
+        onEntryDestroyed = onEntryDestroyed.andThen(entry);
+    }
+
+    void stored(StoredMessage message) { onStored.accept(message); }
+
+    void destroyed(StoredMessage lost, CommitLog remaining) {
+        world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
+        Reference reference = Reference.decode(lost.message);
+        if (reference == null) {
+            boolean isCopy = messages().anyMatch(each -> Arrays.equals(each.body(), lost.body()));
+            (isCopy ? onEntryDestroyed : onDestroyed).accept(lost.body());
+            return;
+        }
+        for (Reference.Target target : reference.targets()) {
+            StoredMessage kept = remaining.at(target.logOffset());
+            if (kept != null) {
+                onEntryDestroyed.accept(kept.body());
+            }
+        }
+    }
+
+    void after(Duration time, Runnable task) { Future<?> unused = world.after(time, task); }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.rocketmq;
+
+import java.util.List;
+import java.util.Map;
+import java.nio.ByteBuffer;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageDecoder;
+/** A record of a commit log. A master and its slave share the object, so identity tells it from a later one at its offset. */
+public final class StoredMessage {
+    final MessageExt message;
+    /** Its consume queue, and then its light queues. */
+    final List<QueueKey> queues;
+    /** Whether a server has told a client that it is stored, or has put it into its index. */
+    boolean wasShown;
+
+    private final byte[] bytes;
+
+    StoredMessage(MessageExt message, List<QueueKey> queues) {
+        this.message = message;
+        this.queues = queues;
+        try {
+            this.bytes = MessageDecoder.encode(message, false);
+        } catch (Exception e) { // declared for compression
+            throw new IllegalStateException(e);
+        }
+    }
+
+    public String topic() { return message.getTopic(); }
+
+    public Map<String, String> properties() { return message.getProperties(); }
+
+    public byte[] body() { return message.getBody(); }
+
+    long offset() { return message.getCommitLogOffset(); }
+
+    int size() { return bytes.length; }
+
+    long end() { return offset() + size(); }
+
+    long storedMillis() { return message.getStoreTimestamp(); }
+
+    String id() { return MessageDecoder.createMessageId(message.getStoreHost(), offset()); }
+
+    /** The body of an answer with these messages. */
+    static byte[] encode(List<StoredMessage> messages) {
+        ByteBuffer all = ByteBuffer.allocate(messages.stream().mapToInt(StoredMessage::size).sum());
+        messages.forEach(each -> all.put(each.bytes));
+        return all.array();
+    }
+}
