@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.EnumMap;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.constant.PermName;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+
 /** A broker: its master, its slave if it has one, and their faults. */
 public final class BrokerGroup {
     final RocketMq cluster;
@@ -41,13 +42,21 @@ public final class BrokerGroup {
         everySecond();
     }
 
-    public String name() { return name; }
+    public String name() {
+        return name;
+    }
 
-    public BrokerSetup setup() { return setup; }
+    public BrokerSetup setup() {
+        return setup;
+    }
 
-    public Machine master() { return roles.master().machine; }
+    public Machine master() {
+        return roles.master().machine;
+    }
 
-    public List<Machine> machines() { return servers.stream().map(server -> server.machine).toList(); }
+    public List<Machine> machines() {
+        return servers.stream().map(server -> server.machine).toList();
+    }
 
     /** Begins a fault, which ends by itself. Faults may overlap. */
     public void inject(BrokerFault fault, Duration time) {
@@ -67,21 +76,31 @@ public final class BrokerGroup {
     }
 
     /** Nanoseconds until a fault ends. */
-    long remaining(BrokerFault fault) { return Math.max(0, faultEnds.getOrDefault(fault, 0L) - cluster.world.nanos()); }
+    long remaining(BrokerFault fault) {
+        return Math.max(0, faultEnds.getOrDefault(fault, 0L) - cluster.world.nanos());
+    }
 
-    boolean suffers(BrokerFault fault) { return remaining(fault) > 0; }
+    boolean suffers(BrokerFault fault) {
+        return remaining(fault) > 0;
+    }
 
-    int permission() { return suffers(BrokerFault.READ_ONLY) ? PermName.PERM_READ : PermName.PERM_READ | PermName.PERM_WRITE; }
+    int permission() {
+        return suffers(BrokerFault.READ_ONLY) ? PermName.PERM_READ : PermName.PERM_READ | PermName.PERM_WRITE;
+    }
 
-    private void register() { servers.forEach(server -> server.ifRunning(BrokerProcess::register)); }
+    private void register() {
+        servers.forEach(server -> server.ifRunning(BrokerProcess::register));
+    }
 
     /** Registers without delay, to set up a run. */
     void publishRoutes() {
-        servers.forEach(server -> server.ifRunning(broker -> cluster.nameServer.routes().add(broker.registration())));
+        servers.forEach(
+                server -> server.ifRunning(broker -> cluster.nameServer.routes().add(broker.registration())));
     }
 
     boolean isHealthy() {
-        return faultEnds.keySet().stream().noneMatch(this::suffers) && servers.stream().allMatch(this::isHealthy);
+        return faultEnds.keySet().stream().noneMatch(this::suffers)
+                && servers.stream().allMatch(this::isHealthy);
     }
 
     private boolean isHealthy(Server server) {
@@ -90,7 +109,9 @@ public final class BrokerGroup {
             return false;
         }
         MasterRole master = broker.asMaster();
-        return master == null ? !server.equals(roles.master()) : roles.isCurrent(broker) && master.isReplicated() && broker.index.behindBytes() == 0;
+        return master == null
+                ? !server.equals(roles.master())
+                : roles.isCurrent(broker) && master.isReplicated() && broker.index.behindBytes() == 0;
     }
 
     void stored(StoredMessage message) {
@@ -108,7 +129,9 @@ public final class BrokerGroup {
     private void reportDestroyed(BrokerProcess master) {
         CommitLog log = master.server.log;
         if (roles.isCurrent(master) && master.epoch() > 1) {
-            List<StoredMessage> destroyed = stored.stream().filter(each -> each.wasShown && !log.contains(each)).toList();
+            List<StoredMessage> destroyed = stored.stream()
+                    .filter(each -> each.wasShown && !log.contains(each))
+                    .toList();
             stored.removeAll(destroyed);
             destroyed.forEach(each -> cluster.destroyed(each, log));
         }

@@ -2,14 +2,15 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.common.MixAll;
+import org.jspecify.annotations.Nullable;
+
 /** One run of a master or slave. It passes requests to its parts, which all work on the loop of the process. */
 final class BrokerProcess {
     final BrokerGroup group;
@@ -57,7 +58,9 @@ final class BrokerProcess {
         if (asMaster) {
             server.log.beginEpoch(epoch);
         }
-        process.world().note(server.machine.name() + (asMaster ? " is master" : " is slave") + " in epoch " + epoch + " at " + server.log.end());
+        process.world()
+                .note(server.machine.name() + (asMaster ? " is master" : " is slave") + " in epoch " + epoch + " at "
+                        + server.log.end());
     }
 
     void handle(Request request) {
@@ -132,32 +135,55 @@ final class BrokerProcess {
     }
 
     Routes.Registration registration() {
-        return new Routes.Registration(group.name(), id(), server.address, epoch, group.permission(), new TreeMap<>(group.topics));
+        return new Routes.Registration(
+                group.name(), id(), server.address, epoch, group.permission(), new TreeMap<>(group.topics));
     }
 
     /** How many messages the index may have. */
-    int confirmed() { return master != null ? master.confirmed() : slave != null ? slave.confirmed() : 0; }
+    int confirmed() {
+        return master != null ? master.confirmed() : slave != null ? slave.confirmed() : 0;
+    }
 
-    @Nullable MasterRole asMaster() { return master; }
+    @Nullable
+    MasterRole asMaster() {
+        return master;
+    }
 
-    @Nullable SlaveRole asSlave() { return slave; }
+    @Nullable
+    SlaveRole asSlave() {
+        return slave;
+    }
 
-    boolean isMaster() { return master != null; }
+    boolean isMaster() {
+        return master != null;
+    }
 
-    long id() { return isMaster() ? MixAll.MASTER_ID : server.slaveId; }
+    long id() {
+        return isMaster() ? MixAll.MASTER_ID : server.slaveId;
+    }
 
-    int epoch() { return epoch; }
+    int epoch() {
+        return epoch;
+    }
 
-    int invalidParameter() { return setup.isV5() ? ResponseCode.INVALID_PARAMETER : ResponseCode.SYSTEM_ERROR; }
+    int invalidParameter() {
+        return setup.isV5() ? ResponseCode.INVALID_PARAMETER : ResponseCode.SYSTEM_ERROR;
+    }
 
-    long nanos() { return process.world().nanos(); }
+    long nanos() {
+        return process.world().nanos();
+    }
 
     /** A random time in nanoseconds. */
-    long upToMicros(long micros) { return random.nextLong(TimeUnit.MICROSECONDS.toNanos(micros)); }
+    long upToMicros(long micros) {
+        return random.nextLong(TimeUnit.MICROSECONDS.toNanos(micros));
+    }
 
     void after(long nanos, Runnable task) {
         Future<?> unused = process.loop().schedule(task, nanos, TimeUnit.NANOSECONDS);
     }
 
-    void send(SimProcess to, Runnable onArrival) { group.cluster.network.send(process, to, onArrival); }
+    void send(SimProcess to, Runnable onArrival) {
+        group.cluster.network.send(process, to, onArrival);
+    }
 }

@@ -1,18 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.MixAll;
+
 /**
  * The settings of a broker.
  *
  * @param keepsOrder it has one thread for sends, and no flow control
  * @param rocksDb its queues are in RocksDB, and get their entries later than the broker reports
  */
-public record BrokerSetup(Flavour flavour, Replication replication, boolean keepsOrder, boolean filtersByProperty, boolean rocksDb) {
+public record BrokerSetup(
+        Flavour flavour, Replication replication, boolean keepsOrder, boolean filtersByProperty, boolean rocksDb) {
     static final int LARGEST_MESSAGE = 4 << 20;
     static final int MOST_LIGHT_QUEUES = 2_000_000;
 
@@ -27,17 +30,29 @@ public record BrokerSetup(Flavour flavour, Replication replication, boolean keep
     }
 
     public static BrokerSetup random(RandomGenerator random) {
-        Replication replication = Replication.values()[random.nextInt(Replication.values().length)];
+        List<Replication> all = List.of(Replication.values());
+        Replication replication = all.get(random.nextInt(all.size()));
         boolean isV5 = replication.hasController() || random.nextBoolean();
-        return new BrokerSetup(isV5 ? Flavour.V5 : Flavour.V4_9, replication, random.nextInt(3) == 0, random.nextBoolean(), isV5 && random.nextInt(3) == 0);
+        return new BrokerSetup(
+                isV5 ? Flavour.V5 : Flavour.V4_9,
+                replication,
+                random.nextInt(3) == 0,
+                random.nextBoolean(),
+                isV5 && random.nextInt(3) == 0);
     }
 
     /** How many machines the broker needs. */
-    public int servers() { return replication == Replication.NONE ? 1 : 2; }
+    public int servers() {
+        return replication == Replication.NONE ? 1 : 2;
+    }
 
-    boolean isV5() { return flavour == Flavour.V5; }
+    boolean isV5() {
+        return flavour == Flavour.V5;
+    }
 
-    int sendThreads() { return keepsOrder ? 1 : 4; }
+    int sendThreads() {
+        return keepsOrder ? 1 : 4;
+    }
 
     /** The part of {@code broker.conf} that the gateway reads. */
     String configuration(String broker, long id, int permission) {

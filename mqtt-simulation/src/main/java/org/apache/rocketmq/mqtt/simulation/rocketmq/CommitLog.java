@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.jspecify.annotations.Nullable;
+
 /** The messages on the disk of a server, and the next offset of each queue. It outlives the processes. */
 final class CommitLog {
     private final List<StoredMessage> messages = new ArrayList<>();
@@ -15,22 +16,39 @@ final class CommitLog {
     private List<EpochEntry> epochs = List.of();
     private int flushed;
 
-    int count() { return messages.size(); }
+    int count() {
+        return messages.size();
+    }
 
-    StoredMessage get(int number) { return messages.get(number); }
+    StoredMessage get(int number) {
+        return messages.get(number);
+    }
 
-    List<StoredMessage> from(int number) { return List.copyOf(messages.subList(number, count())); }
+    List<StoredMessage> from(int number) {
+        return List.copyOf(messages.subList(number, count()));
+    }
 
-    @Nullable StoredMessage at(long offset) { return byOffset.get(offset); }
+    @Nullable
+    StoredMessage at(long offset) {
+        return byOffset.get(offset);
+    }
 
-    boolean contains(StoredMessage message) { return message.equals(at(message.offset())); }
+    boolean contains(StoredMessage message) {
+        return message.equals(at(message.offset()));
+    }
 
-    long end() { return endOf(count()); }
+    long end() {
+        return endOf(count());
+    }
 
     /** The offset behind so many messages. */
-    long endOf(int count) { return count == 0 ? 0 : get(count - 1).end(); }
+    long endOf(int count) {
+        return count == 0 ? 0 : get(count - 1).end();
+    }
 
-    long nextOffset(QueueKey queue) { return nextOffsets.getOrDefault(queue, 0L); }
+    long nextOffset(QueueKey queue) {
+        return nextOffsets.getOrDefault(queue, 0L);
+    }
 
     void append(StoredMessage message) {
         messages.add(message);
@@ -38,9 +56,13 @@ final class CommitLog {
         message.queues.forEach(queue -> nextOffsets.merge(queue, 1L, Long::sum));
     }
 
-    void flush() { flushed = count(); }
+    void flush() {
+        flushed = count();
+    }
 
-    void loseUnflushed() { truncate(flushed); }
+    void loseUnflushed() {
+        truncate(flushed);
+    }
 
     /** Removes the messages that the master does not have. */
     void truncateLike(List<StoredMessage> ofMaster) {
@@ -61,7 +83,9 @@ final class CommitLog {
         adopt(epochs);
     }
 
-    List<EpochEntry> epochs() { return epochs; }
+    List<EpochEntry> epochs() {
+        return epochs;
+    }
 
     /** Keeps the epochs that this log has reached. */
     void adopt(List<EpochEntry> all) {

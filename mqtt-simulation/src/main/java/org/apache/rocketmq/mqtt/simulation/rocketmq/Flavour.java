@@ -8,5 +8,7 @@ public enum Flavour {
 
     final String version;
 
-    Flavour(String version) { this.version = version; }
+    Flavour(String version) {
+        this.version = version;
+    }
 }

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.common.message.MessageConst;
+import org.jspecify.annotations.Nullable;
+
 /** The queues and the key index of one process. They follow the commit log, like RocketMQ's {@code ReputMessageService}. */
 final class Index {
     private static final int MOST_AT_ONCE = 8;
@@ -60,7 +61,9 @@ final class Index {
             StoredMessage message = log.get(dispatched++);
             message.wasShown = true;
             addKey(message, message.properties().getOrDefault(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, ""));
-            for (String key : message.properties().getOrDefault(MessageConst.PROPERTY_KEYS, "").split(" ", -1)) {
+            for (String key : message.properties()
+                    .getOrDefault(MessageConst.PROPERTY_KEYS, "")
+                    .split(" ", -1)) {
                 addKey(message, key);
             }
         }
@@ -68,7 +71,8 @@ final class Index {
 
     private void addKey(StoredMessage message, String key) {
         if (!key.isEmpty()) {
-            keys.computeIfAbsent(message.topic() + '#' + key, first -> new ArrayList<>()).add(message);
+            keys.computeIfAbsent(message.topic() + '#' + key, first -> new ArrayList<>())
+                    .add(message);
             lastWithKey = message;
         }
     }
@@ -84,17 +88,30 @@ final class Index {
     }
 
     /** Creates the queue if it is missing, as most requests do. */
-    List<StoredMessage> open(QueueKey queue) { return queues.computeIfAbsent(queue, first -> new ArrayList<>()); }
-
-    boolean has(QueueKey queue) { return queues.containsKey(queue); }
-
-    int lightQueues() {
-        return (int) queues.entrySet().stream().filter(each -> each.getKey().isLight() && !each.getValue().isEmpty()).count();
+    List<StoredMessage> open(QueueKey queue) {
+        return queues.computeIfAbsent(queue, first -> new ArrayList<>());
     }
 
-    List<StoredMessage> withKey(String topic, String key) { return keys.getOrDefault(topic + '#' + key, List.of()); }
+    boolean has(QueueKey queue) {
+        return queues.containsKey(queue);
+    }
 
-    @Nullable StoredMessage lastWithKey() { return lastWithKey; }
+    int lightQueues() {
+        return (int) queues.entrySet().stream()
+                .filter(each -> each.getKey().isLight() && !each.getValue().isEmpty())
+                .count();
+    }
 
-    long behindBytes() { return log.endOf(broker.confirmed()) - log.endOf(dispatched); }
+    List<StoredMessage> withKey(String topic, String key) {
+        return keys.getOrDefault(topic + '#' + key, List.of());
+    }
+
+    @Nullable
+    StoredMessage lastWithKey() {
+        return lastWithKey;
+    }
+
+    long behindBytes() {
+        return log.endOf(broker.confirmed()) - log.endOf(dispatched);
+    }
 }

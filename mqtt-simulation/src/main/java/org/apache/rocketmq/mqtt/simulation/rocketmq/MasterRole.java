@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.IntConsumer;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import java.util.function.IntConsumer;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
+import org.jspecify.annotations.Nullable;
+
 /** The replication of a master during one term, and the sends that wait for the slave. */
 final class MasterRole {
     private static final long OUT_OF_SYNC_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -33,7 +34,9 @@ final class MasterRole {
     }
 
     /** How many messages the index may have. */
-    int confirmed() { return replication == Replication.CONTROLLER && isSlaveInSync ? acknowledged : log.count(); }
+    int confirmed() {
+        return replication == Replication.CONTROLLER && isSlaveInSync ? acknowledged : log.count();
+    }
 
     /** Sends the new messages to the slave. The answer gets the response code of their send. */
     void replicate(IntConsumer answer) {
@@ -53,7 +56,9 @@ final class MasterRole {
         }
     }
 
-    private int safe() { return replication == Replication.SYNC_SLAVE ? acknowledged : confirmed(); }
+    private int safe() {
+        return replication == Replication.SYNC_SLAVE ? acknowledged : confirmed();
+    }
 
     void greet(SlaveRole from) {
         List<StoredMessage> all = log.from(0);
@@ -86,8 +91,11 @@ final class MasterRole {
         if (hasCurrentSlave()) {
             caughtUpNanos = broker.nanos();
         }
-        boolean isInSync = hasCurrentSlave() || (isSlaveInSync && slave != null && broker.nanos() - caughtUpNanos < OUT_OF_SYNC_NANOS);
-        if (isInSync != isSlaveInSync && replication.hasController() && broker.group.roles.setSlaveInSync(broker, isInSync)) {
+        boolean isInSync = hasCurrentSlave()
+                || (isSlaveInSync && slave != null && broker.nanos() - caughtUpNanos < OUT_OF_SYNC_NANOS);
+        if (isInSync != isSlaveInSync
+                && replication.hasController()
+                && broker.group.roles.setSlaveInSync(broker, isInSync)) {
             isSlaveInSync = isInSync;
         }
         while (!waiting.isEmpty() && waiting.element().count() <= safe()) {
@@ -96,10 +104,13 @@ final class MasterRole {
         broker.index.follow();
     }
 
-    private boolean hasCurrentSlave() { return slave != null && acknowledged == log.count(); }
+    private boolean hasCurrentSlave() {
+        return slave != null && acknowledged == log.count();
+    }
 
     boolean isReplicated() {
-        return replication == Replication.NONE || (hasCurrentSlave() && (isSlaveInSync || !replication.hasController()));
+        return replication == Replication.NONE
+                || (hasCurrentSlave() && (isSlaveInSync || !replication.hasController()));
     }
 
     private void push() {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.simulation.rocketmq;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+
 /** The processes of the name server. Each starts without routes. Silent brokers stay: RocketMQ keeps them for two minutes. */
 final class NameServer {
     static final int PORT = 9_876;
@@ -27,9 +28,13 @@ final class NameServer {
         return started;
     }
 
-    Routes routes() { return routes; }
+    Routes routes() {
+        return routes;
+    }
 
-    boolean answers() { return process.isAlive() && !process.isPaused(); }
+    boolean answers() {
+        return process.isAlive() && !process.isPaused();
+    }
 
     void register(BrokerProcess broker) {
         Routes.Registration registration = broker.registration();
@@ -40,7 +45,9 @@ final class NameServer {
         });
     }
 
-    void disconnected(String address) { routes.remove(address); }
+    void disconnected(String address) {
+        routes.remove(address);
+    }
 
     void pause(Duration time) {
         if (process.isAlive()) {

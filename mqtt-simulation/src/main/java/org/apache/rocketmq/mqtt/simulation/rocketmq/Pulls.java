@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.concurrent.TimeUnit;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import java.util.function.Predicate;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.sysflag.PullSysFlag;
 import org.apache.rocketmq.filter.expression.MQFilterException;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+
 /** Answers and holds the pulls of one process: see {@code PullMessageProcessor} and {@code PullRequestHoldService}. */
 final class Pulls {
     private static final int MOST_MESSAGES = 32;
@@ -21,9 +22,12 @@ final class Pulls {
     private final BrokerProcess broker;
     private final Map<QueueKey, List<Pull>> held = new LinkedHashMap<>();
 
-    private record Pull(Request request, QueueKey queue, long offset, Predicate<StoredMessage> filter, long untilNanos) {}
+    private record Pull(
+            Request request, QueueKey queue, long offset, Predicate<StoredMessage> filter, long untilNanos) {}
 
-    Pulls(BrokerProcess broker) { this.broker = broker; }
+    Pulls(BrokerProcess broker) {
+        this.broker = broker;
+    }
 
     void pull(Request request) {
         QueueKey queue = request.queue();
@@ -34,7 +38,8 @@ final class Pulls {
         } else if (queue.id() < 0 || queue.id() >= queues) {
             request.refuse(broker.invalidParameter(), "queueId[" + queue.id() + "] is illegal");
         } else if (isSql && !broker.setup.filtersByProperty()) {
-            request.refuse(ResponseCode.SYSTEM_ERROR, "The broker does not support consumer to filter message by SQL92");
+            request.refuse(
+                    ResponseCode.SYSTEM_ERROR, "The broker does not support consumer to filter message by SQL92");
         } else {
             try {
                 start(request, queue, isSql ? PropertyFilter.parse(request.text("subscription")) : any -> true);
@@ -47,7 +52,9 @@ final class Pulls {
     private void start(Request request, QueueKey queue, Predicate<StoredMessage> filter) {
         long until = broker.nanos() + TimeUnit.MILLISECONDS.toNanos(request.number("suspendTimeoutMillis"));
         Pull pull = new Pull(request, queue, request.number("queueOffset"), filter, until);
-        if (!PullSysFlag.hasSuspendFlag((int) request.number("sysFlag")) || pull.offset() != broker.index.open(queue).size() || sendsReadersBack()) {
+        if (!PullSysFlag.hasSuspendFlag((int) request.number("sysFlag"))
+                || pull.offset() != broker.index.open(queue).size()
+                || sendsReadersBack()) {
             answer(pull);
         } else if (!broker.group.suffers(BrokerFault.MISSED_WAKE_UPS)) {
             hold(pull);
@@ -58,9 +65,13 @@ final class Pulls {
     }
 
     /** A slave of RocketMQ 5 holds no pulls, unless it may act as master. */
-    private boolean sendsReadersBack() { return broker.setup.isV5() && !broker.isMaster(); }
+    private boolean sendsReadersBack() {
+        return broker.setup.isV5() && !broker.isMaster();
+    }
 
-    private void hold(Pull pull) { held.computeIfAbsent(pull.queue(), first -> new ArrayList<>()).add(pull); }
+    private void hold(Pull pull) {
+        held.computeIfAbsent(pull.queue(), first -> new ArrayList<>()).add(pull);
+    }
 
     void arrived(QueueKey queue, StoredMessage message) {
         if (broker.isMaster()) {
@@ -69,11 +80,14 @@ final class Pulls {
     }
 
     /** The broker does this every five seconds. */
-    void checkHeld() { List.copyOf(held.keySet()).forEach(queue -> wake(queue, any -> true)); }
+    void checkHeld() {
+        List.copyOf(held.keySet()).forEach(queue -> wake(queue, any -> true));
+    }
 
     private void wake(QueueKey queue, Predicate<Pull> matches) {
         for (Pull pull : Objects.requireNonNullElse(held.remove(queue), List.<Pull>of())) {
-            if (pull.untilNanos() <= broker.nanos() || (broker.index.open(queue).size() > pull.offset() && matches.test(pull))) {
+            if (pull.untilNanos() <= broker.nanos()
+                    || (broker.index.open(queue).size() > pull.offset() && matches.test(pull))) {
                 broker.after(broker.upToMicros(200), () -> answer(pull));
             } else {
                 hold(pull);
@@ -98,7 +112,18 @@ final class Pulls {
         if (found.isEmpty() && (sendsReadersBack() || (!broker.isMaster() && code == ResponseCode.PULL_OFFSET_MOVED))) {
             code = ResponseCode.PULL_RETRY_IMMEDIATELY;
         }
-        pull.request().answer(code, found.isEmpty() ? null : StoredMessage.encode(found), "nextBeginOffset", next, "minOffset", 0, "maxOffset", queue.size(), "suggestWhichBrokerId", MixAll.MASTER_ID);
+        pull.request()
+                .answer(
+                        code,
+                        found.isEmpty() ? null : StoredMessage.encode(found),
+                        "nextBeginOffset",
+                        next,
+                        "minOffset",
+                        0,
+                        "maxOffset",
+                        queue.size(),
+                        "suggestWhichBrokerId",
+                        MixAll.MASTER_ID);
     }
 
     /** Returns the next offset. */
@@ -108,7 +133,8 @@ final class Pulls {
         int next = (int) pull.offset();
         for (int bytes = 0; next < end; next++) {
             StoredMessage message = queue.get(next);
-            if (!found.isEmpty() && (found.size() >= Math.min(wanted, MOST_MESSAGES) || bytes + message.size() > MOST_BYTES)) {
+            if (!found.isEmpty()
+                    && (found.size() >= Math.min(wanted, MOST_MESSAGES) || bytes + message.size() > MOST_BYTES)) {
                 break;
             }
             if (pull.filter().test(message)) {

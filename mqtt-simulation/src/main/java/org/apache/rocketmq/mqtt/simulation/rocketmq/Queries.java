@@ -2,15 +2,16 @@
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.util.List;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
-import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
-import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
-import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
-import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
-import org.apache.rocketmq.remoting.protocol.statictopic.TopicConfigAndQueueMapping;
 import org.apache.rocketmq.common.TopicConfig;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
+import org.apache.rocketmq.remoting.protocol.body.QueryConsumeQueueResponseBody;
+import org.apache.rocketmq.remoting.protocol.statictopic.TopicConfigAndQueueMapping;
+
 /** Answers the requests that read the index or the commit log, except pulls. */
 record Queries(BrokerProcess broker) {
     private static final int MOST_WITH_KEY = 64;
@@ -18,7 +19,11 @@ record Queries(BrokerProcess broker) {
     void maxOffset(Request request) {
         QueueKey queue = request.queue();
         boolean staysMissing = broker.setup.isV5() && !broker.index.has(queue);
-        request.answer(ResponseCode.SUCCESS, null, "offset", staysMissing ? 0 : broker.index.open(queue).size());
+        request.answer(
+                ResponseCode.SUCCESS,
+                null,
+                "offset",
+                staysMissing ? 0 : broker.index.open(queue).size());
     }
 
     void entries(Request request) {
@@ -30,12 +35,17 @@ record Queries(BrokerProcess broker) {
         List<StoredMessage> queue = broker.index.open(key);
         long first = request.number("index");
         if (first >= queue.size()) {
-            request.refuse(ResponseCode.SUCCESS, "Index " + first + " of " + key.id() + "@" + key.topic() + " is not exist!");
+            request.refuse(
+                    ResponseCode.SUCCESS, "Index " + first + " of " + key.id() + "@" + key.topic() + " is not exist!");
             return;
         }
         QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
         body.setMaxQueueIndex(queue.size());
-        body.setQueueData(queue.stream().skip(first).limit(request.number("count")).map(Queries::entry).toList());
+        body.setQueueData(queue.stream()
+                .skip(first)
+                .limit(request.number("count"))
+                .map(Queries::entry)
+                .toList());
         request.succeed(body.encode());
     }
 
@@ -62,7 +72,11 @@ record Queries(BrokerProcess broker) {
                 low = stored == millis && !broker.setup.isV5() ? middle : low;
             }
         }
-        boolean takesEarlier = !broker.setup.isV5() && low > 0 && (low == queue.size() || millis - queue.get(low - 1).storedMillis() <= queue.get(low).storedMillis() - millis);
+        boolean takesEarlier = !broker.setup.isV5()
+                && low > 0
+                && (low == queue.size()
+                        || millis - queue.get(low - 1).storedMillis()
+                                <= queue.get(low).storedMillis() - millis);
         request.answer(ResponseCode.SUCCESS, null, "offset", takesEarlier ? low - 1 : low);
     }
 
@@ -79,14 +93,22 @@ record Queries(BrokerProcess broker) {
     void withKey(Request request) {
         long from = request.number("beginTimestamp");
         long to = request.number("endTimestamp");
-        List<StoredMessage> found = broker.index.withKey(request.text("topic"), request.text("key")).stream().filter(each -> each.storedMillis() >= from && each.storedMillis() <= to).toList();
+        List<StoredMessage> found = broker.index.withKey(request.text("topic"), request.text("key")).stream()
+                .filter(each -> each.storedMillis() >= from && each.storedMillis() <= to)
+                .toList();
         StoredMessage last = broker.index.lastWithKey();
         if (found.isEmpty() || last == null) {
             request.refuse(ResponseCode.QUERY_NOT_FOUND, "can not find message");
             return;
         }
         int count = Math.min(found.size(), Math.min(MOST_WITH_KEY, (int) request.number("maxNum")));
-        request.answer(ResponseCode.SUCCESS, StoredMessage.encode(found.subList(found.size() - count, found.size())), "indexLastUpdatePhyoffset", last.offset(), "indexLastUpdateTimestamp", last.storedMillis());
+        request.answer(
+                ResponseCode.SUCCESS,
+                StoredMessage.encode(found.subList(found.size() - count, found.size())),
+                "indexLastUpdatePhyoffset",
+                last.offset(),
+                "indexLastUpdateTimestamp",
+                last.storedMillis());
     }
 
     void topicStats(Request request) {
@@ -96,7 +118,8 @@ record Queries(BrokerProcess broker) {
             List<StoredMessage> queue = broker.index.open(new QueueKey(topic, id));
             TopicOffset offsets = new TopicOffset();
             offsets.setMaxOffset(queue.size());
-            offsets.setLastUpdateTimestamp(queue.isEmpty() ? 0 : queue.get(queue.size() - 1).storedMillis());
+            offsets.setLastUpdateTimestamp(
+                    queue.isEmpty() ? 0 : queue.get(queue.size() - 1).storedMillis());
             table.getOffsetTable().put(new MessageQueue(topic, broker.group.name(), id), offsets);
         }
         if (table.getOffsetTable().isEmpty()) {
@@ -112,7 +135,8 @@ record Queries(BrokerProcess broker) {
         if (queues == 0) {
             request.refuseTopic(topic);
         } else {
-            request.succeed(RemotingSerializable.encode(new TopicConfigAndQueueMapping(new TopicConfig(topic, queues, queues), null)));
+            request.succeed(RemotingSerializable.encode(
+                    new TopicConfigAndQueueMapping(new TopicConfig(topic, queues, queues), null)));
         }
     }
 }

@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.Map;
-import java.util.Arrays;
-import java.util.Objects;
-import java.util.function.Consumer;
-import java.nio.ByteBuffer;
-import java.io.IOException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
-import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+import org.apache.rocketmq.remoting.netty.NettyDecoder;
+import org.apache.rocketmq.remoting.netty.NettyEncoder;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
-import org.apache.rocketmq.remoting.netty.NettyEncoder;
-import org.apache.rocketmq.remoting.netty.NettyDecoder;
+
 /** The server's end of a connection. It answers with binary headers, which cost less than RocketMQ's JSON. */
 final class RemotingHandler extends SimpleChannelInboundHandler<RemotingCommand> {
     private static final NettyEncoder ENCODER = new NettyEncoder();
@@ -30,7 +31,11 @@ final class RemotingHandler extends SimpleChannelInboundHandler<RemotingCommand>
     }
 
     static void listen(SimNetwork network, SimProcess process, int port, Consumer<Request> server) {
-        ChannelFuture unused = network.of(process).listen(port, channel -> channel.pipeline().addLast(ENCODER, new NettyDecoder(), new RemotingHandler(process.world(), server)));
+        ChannelFuture unused = network.of(process)
+                .listen(
+                        port,
+                        channel -> channel.pipeline()
+                                .addLast(ENCODER, new NettyDecoder(), new RemotingHandler(process.world(), server)));
     }
 
     @Override

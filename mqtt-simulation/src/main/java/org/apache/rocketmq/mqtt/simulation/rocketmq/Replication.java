@@ -12,5 +12,7 @@ public enum Replication {
     /** Controller mode with its defaults: a failover can lose acknowledged messages. */
     CONTROLLER_ASYNC;
 
-    public boolean hasController() { return this == CONTROLLER || this == CONTROLLER_ASYNC; }
+    public boolean hasController() {
+        return this == CONTROLLER || this == CONTROLLER_ASYNC;
+    }
 }

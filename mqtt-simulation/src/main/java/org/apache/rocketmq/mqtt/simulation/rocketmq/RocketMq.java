@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.Arrays;
-import java.util.Locale;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
-import java.time.Duration;
-import java.nio.ByteBuffer;
-import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.message.MessageConst;
-import org.apache.rocketmq.mqtt.ds.format.Reference;
+
 /** A name server and its brokers, and what a backend service or a checker can do with them. */
 public final class RocketMq {
     static final String CLUSTER = "DefaultCluster";
@@ -46,7 +47,9 @@ public final class RocketMq {
     }
 
     /** The value of {@code NAMESRV_ADDR}. */
-    public String address() { return nameServer.machine.ip().getHostAddress() + ":" + NameServer.PORT; }
+    public String address() {
+        return nameServer.machine.ip().getHostAddress() + ":" + NameServer.PORT;
+    }
 
     /** Starts a broker. The first machine has its first master. */
     public BrokerGroup addBroker(String name, BrokerSetup setup, List<Machine> machines) {
@@ -56,7 +59,9 @@ public final class RocketMq {
         return broker;
     }
 
-    public List<BrokerGroup> brokers() { return List.copyOf(brokers); }
+    public List<BrokerGroup> brokers() {
+        return List.copyOf(brokers);
+    }
 
     /** Creates a topic on all brokers. The name server knows it at once. */
     public void createTopic(String topic, int queues) {
@@ -67,21 +72,40 @@ public final class RocketMq {
     }
 
     /** Afterwards it takes up to 30 seconds until all brokers have registered. */
-    public void restartNameServer(Duration time) { nameServer.restart(time); }
+    public void restartNameServer(Duration time) {
+        nameServer.restart(time);
+    }
 
-    public void pauseNameServer(Duration time) { nameServer.pause(time); }
+    public void pauseNameServer(Duration time) {
+        nameServer.pause(time);
+    }
 
     /** Whether all faults have ended, and all servers are registered and have caught up. */
-    public boolean isHealthy() { return nameServer.answers() && brokers.stream().allMatch(BrokerGroup::isHealthy); }
+    public boolean isHealthy() {
+        return nameServer.answers() && brokers.stream().allMatch(BrokerGroup::isHealthy);
+    }
 
     /** Sends as a backend service, once, to the first queue of the first broker. Fails unless the answer is SEND_OK. */
     public CompletableFuture<Void> send(String topic, Map<String, String> properties, byte[] body) {
         Server master = brokers.get(0).roles.master();
         Map<String, String> all = new TreeMap<>(properties);
-        all.putIfAbsent(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, String.format(Locale.ROOT, "BAC%029X", ++sent));
-        Map<String, String> header = Map.of(Sends.TOPIC, topic, Sends.QUEUE_ID, "0", Sends.BORN_MILLIS, Long.toString(master.machine.millis()), Sends.PROPERTIES, MessageDecoder.messageProperties2String(all));
+        all.putIfAbsent(
+                MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, String.format(Locale.ROOT, "BAC%029X", ++sent));
+        Map<String, String> header = Map.of(
+                Sends.TOPIC,
+                topic,
+                Sends.QUEUE_ID,
+                "0",
+                Sends.BORN_MILLIS,
+                Long.toString(master.machine.millis()),
+                Sends.PROPERTIES,
+                MessageDecoder.messageProperties2String(all));
         CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
-        Request request = new Request(RequestCode.SEND_MESSAGE_V2, header, ByteBuffer.wrap(body), response -> after(Duration.ZERO, () -> answer.complete(response)));
+        Request request = new Request(
+                RequestCode.SEND_MESSAGE_V2,
+                header,
+                ByteBuffer.wrap(body),
+                response -> after(Duration.ZERO, () -> answer.complete(response)));
         master.ifRunning(broker -> broker.after(0, () -> broker.handle(request)));
         after(SEND_TIMEOUT, () -> {
             if (!answer.isDone()) {
@@ -97,12 +121,19 @@ public final class RocketMq {
 
     /** The messages of a topic at the present masters, by broker and then in the order of the log. */
     public List<byte[]> bodies(String topic) {
-        return messages().filter(each -> each.topic().equals(topic)).map(StoredMessage::body).toList();
+        return messages()
+                .filter(each -> each.topic().equals(topic))
+                .map(StoredMessage::body)
+                .toList();
     }
 
-    private Stream<StoredMessage> messages() { return brokers.stream().flatMap(broker -> broker.roles.master().log.from(0).stream()); }
+    private Stream<StoredMessage> messages() {
+        return brokers.stream().flatMap(broker -> broker.roles.master().log.from(0).stream());
+    }
 
-    public void onStored(Consumer<StoredMessage> listener) { onStored = onStored.andThen(listener); }
+    public void onStored(Consumer<StoredMessage> listener) {
+        onStored = onStored.andThen(listener);
+    }
 
     /**
      * Tells what a master lacks of the messages that were acknowledged or readable, within a second of its election.
@@ -115,7 +146,9 @@ public final class RocketMq {
         onEntryDestroyed = onEntryDestroyed.andThen(entry);
     }
 
-    void stored(StoredMessage message) { onStored.accept(message); }
+    void stored(StoredMessage message) {
+        onStored.accept(message);
+    }
 
     void destroyed(StoredMessage lost, CommitLog remaining) {
         world.note("destroyed: message of " + lost.topic() + " at " + lost.offset());
@@ -133,5 +166,7 @@ public final class RocketMq {
         }
     }
 
-    void after(Duration time, Runnable task) { Future<?> unused = world.after(time, task); }
+    void after(Duration time, Runnable task) {
+        Future<?> unused = world.after(time, task);
+    }
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.time.Duration;
+
 /** Decides which server of a broker is the master: as a controller on the name server's machine, or as an operator. */
 final class Roles {
     private static final Duration OPERATOR_TIME = Duration.ofSeconds(3);
@@ -24,15 +25,22 @@ final class Roles {
         this.servers = servers;
         this.master = servers.get(0);
         this.hasController = group.setup().replication().hasController();
-        this.heartbeatTimeoutSeconds = group.cluster.world.random("controller " + group.name()).nextInt(3, 11);
+        this.heartbeatTimeoutSeconds =
+                group.cluster.world.random("controller " + group.name()).nextInt(3, 11);
     }
 
-    Server master() { return master; }
+    Server master() {
+        return master;
+    }
 
-    Optional<Server> slave() { return servers.stream().filter(each -> !each.equals(master)).findFirst(); }
+    Optional<Server> slave() {
+        return servers.stream().filter(each -> !each.equals(master)).findFirst();
+    }
 
     /** Whether the process is the master, and knows that. */
-    boolean isCurrent(BrokerProcess broker) { return broker.isMaster() && broker.epoch() == epoch; }
+    boolean isCurrent(BrokerProcess broker) {
+        return broker.isMaster() && broker.epoch() == epoch;
+    }
 
     void started(BrokerProcess broker) {
         boolean isMaster = broker.server.equals(master);
@@ -77,7 +85,9 @@ final class Roles {
         });
     }
 
-    private Optional<Server> candidate() { return slave().filter(server -> isSlaveInSync && isHeard(server)); }
+    private Optional<Server> candidate() {
+        return slave().filter(server -> isSlaveInSync && isHeard(server));
+    }
 
     private void elect(Server server) {
         master = server;
@@ -90,7 +100,10 @@ final class Roles {
         BrokerProcess broker = server.running();
         boolean isMaster = server.equals(master);
         int elected = epoch;
-        if (broker != null && broker.epoch() < elected && isHeard(server) && (isMaster || group.cluster.world.nanos() >= slaveIsToldNanos)) {
+        if (broker != null
+                && broker.epoch() < elected
+                && isHeard(server)
+                && (isMaster || group.cluster.world.nanos() >= slaveIsToldNanos)) {
             broker.after(broker.upToMicros(50_000), () -> {
                 if (isMaster && broker.epoch() < elected) {
                     broker.index.rebuild();
@@ -103,6 +116,8 @@ final class Roles {
 
     private boolean isHeard(Server server) {
         BrokerProcess broker = server.running();
-        return broker != null && !broker.process.isPaused() && group.cluster.network.isReachable(server.machine, group.cluster.nameServer.machine);
+        return broker != null
+                && !broker.process.isPaused()
+                && group.cluster.network.isReachable(server.machine, group.cluster.nameServer.machine);
     }
 }

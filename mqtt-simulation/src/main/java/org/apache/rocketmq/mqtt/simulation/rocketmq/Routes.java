@@ -1,27 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.HashMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.body.ClusterInfo;
 import org.apache.rocketmq.remoting.protocol.body.TopicList;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;
 import org.apache.rocketmq.remoting.protocol.route.TopicRouteData;
-import org.apache.rocketmq.common.MixAll;
+
 /** What a name server knows: see RocketMQ's {@code RouteInfoManager}. It keeps its encoded answers until something changes. */
 final class Routes {
     private final Map<String, Registration> servers = new TreeMap<>(); // by address
     private final Map<String, Map<String, QueueData>> topics = new TreeMap<>(); // and then by broker
     private final Map<String, byte[]> answers = new HashMap<>();
 
-    record Registration(String broker, long id, String address, int epoch, int permission, Map<String, Integer> topics) {
-        boolean competesWith(Registration other) { return broker.equals(other.broker) && id == other.id; }
+    record Registration(
+            String broker, long id, String address, int epoch, int permission, Map<String, Integer> topics) {
+        boolean competesWith(Registration other) {
+            return broker.equals(other.broker) && id == other.id;
+        }
     }
 
     boolean has(Registration server) {
@@ -60,7 +64,8 @@ final class Routes {
     void handle(Request request) {
         switch (request.code()) {
             case RequestCode.GET_BROKER_CLUSTER_INFO -> answer(request, "cluster", this::cluster);
-            case RequestCode.GET_TOPICS_BY_CLUSTER, RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER -> answer(request, "topics", this::topicList);
+            case RequestCode.GET_TOPICS_BY_CLUSTER, RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER ->
+                answer(request, "topics", this::topicList);
             case RequestCode.GET_ROUTEINFO_BY_TOPIC -> {
                 String topic = request.text("topic");
                 Map<String, QueueData> queues = topics.get(topic);
@@ -107,7 +112,9 @@ final class Routes {
 
     private BrokerData broker(String name) {
         BrokerData broker = new BrokerData(RocketMq.CLUSTER, name, new HashMap<>());
-        servers.values().stream().filter(server -> server.broker().equals(name)).forEach(server -> broker.getBrokerAddrs().put(server.id(), server.address()));
+        servers.values().stream()
+                .filter(server -> server.broker().equals(name))
+                .forEach(server -> broker.getBrokerAddrs().put(server.id(), server.address()));
         return broker;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
+
 /** The threads for sends of one process, with their queue and RocketMQ's {@code BrokerFastFailure}. */
 final class SendQueue {
     private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -37,7 +38,8 @@ final class SendQueue {
     }
 
     private boolean rejects() {
-        boolean isBusy = lockedMillis() > PAGE_CACHE_BUSY_MILLIS || (broker.group.suffers(BrokerFault.BUSY) && broker.random.nextBoolean());
+        boolean isBusy = lockedMillis() > PAGE_CACHE_BUSY_MILLIS
+                || (broker.group.suffers(BrokerFault.BUSY) && broker.random.nextBoolean());
         return (broker.setup.isV5() && !broker.isMaster()) || (isBusy && !broker.setup.keepsOrder());
     }
 
@@ -66,10 +68,19 @@ final class SendQueue {
         }
     }
 
-    int size() { return waiting.size(); }
+    int size() {
+        return waiting.size();
+    }
 
-    long oldestMillis() { return waiting.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toMillis(broker.nanos() - waiting.element().sinceNanos()); }
+    long oldestMillis() {
+        return waiting.isEmpty()
+                ? 0
+                : TimeUnit.NANOSECONDS.toMillis(
+                        broker.nanos() - waiting.element().sinceNanos());
+    }
 
     /** For how long one send has had the lock of the commit log. */
-    long lockedMillis() { return busyThreads == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(broker.nanos() - lockedNanos); }
+    long lockedMillis() {
+        return busyThreads == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(broker.nanos() - lockedNanos);
+    }
 }

@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.net.InetSocketAddress;
-import org.apache.rocketmq.remoting.protocol.RequestCode;
-import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.common.UtilAll;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageDecoder;
-import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+
 /** Checks messages and appends them to the commit log: see RocketMQ's {@code SendMessageProcessor}. */
 record Sends(BrokerProcess broker) {
     // The names in SendMessageRequestHeaderV2
@@ -33,14 +35,25 @@ record Sends(BrokerProcess broker) {
             request.refuse(ResponseCode.SERVICE_NOT_AVAILABLE, "service not available now");
             return;
         }
-        if (request.body().remaining() > BrokerSetup.LARGEST_MESSAGE || request.fields().getOrDefault(PROPERTIES, "").length() > Short.MAX_VALUE) {
+        if (request.body().remaining() > BrokerSetup.LARGEST_MESSAGE
+                || Objects.toString(request.fields().get(PROPERTIES), "").length() > Short.MAX_VALUE) {
             request.refuse(ResponseCode.MESSAGE_ILLEGAL, "the message is illegal");
             return;
         }
-        List<StoredMessage> stored = request.code() == RequestCode.SEND_BATCH_MESSAGE ? appendBatch(request, queue) : List.of(appendOne(request, queue));
+        List<StoredMessage> stored = request.code() == RequestCode.SEND_BATCH_MESSAGE
+                ? appendBatch(request, queue)
+                : List.of(appendOne(request, queue));
         master.replicate(code -> {
             stored.forEach(each -> each.wasShown = true);
-            request.answer(code, null, "msgId", stored.stream().map(StoredMessage::id).collect(Collectors.joining(",")), "queueId", queue.id(), "queueOffset", stored.get(0).message.getQueueOffset());
+            request.answer(
+                    code,
+                    null,
+                    "msgId",
+                    stored.stream().map(StoredMessage::id).collect(Collectors.joining(",")),
+                    "queueId",
+                    queue.id(),
+                    "queueOffset",
+                    stored.get(0).message.getQueueOffset());
         });
         broker.index.follow();
     }
@@ -64,7 +77,8 @@ record Sends(BrokerProcess broker) {
     }
 
     private StoredMessage appendOne(Request request, QueueKey queue) {
-        Map<String, String> properties = MessageDecoder.string2messageProperties(request.fields().get(PROPERTIES));
+        Map<String, String> properties =
+                MessageDecoder.string2messageProperties(request.fields().get(PROPERTIES));
         properties.put(MessageConst.PROPERTY_CLUSTER, RocketMq.CLUSTER);
         if (broker.setup.isV5()) {
             properties.put(MessageConst.PROPERTY_MSG_REGION, MixAll.DEFAULT_TRACE_REGION_ID);
@@ -76,7 +90,11 @@ record Sends(BrokerProcess broker) {
             for (String name : names.split(",", -1)) {
                 queues.add(new QueueKey(name, 0));
             }
-            properties.put(MessageConst.PROPERTY_INNER_MULTI_QUEUE_OFFSET, queues.stream().map(each -> Long.toString(broker.server.log.nextOffset(each))).collect(Collectors.joining(",")));
+            properties.put(
+                    MessageConst.PROPERTY_INNER_MULTI_QUEUE_OFFSET,
+                    queues.stream()
+                            .map(each -> Long.toString(broker.server.log.nextOffset(each)))
+                            .collect(Collectors.joining(",")));
         }
         if (!names.isEmpty() || !broker.setup.isV5()) {
             properties.remove(MessageConst.PROPERTY_WAIT_STORE_MSG_OK);
@@ -106,7 +124,8 @@ record Sends(BrokerProcess broker) {
         Server server = broker.server;
         QueueKey queue = queues.get(0);
         InetSocketAddress host = server.machine.address(Server.PORT);
-        MessageExt message = new MessageExt(queue.id(), request.number(BORN_MILLIS), host, server.machine.millis(), host, null);
+        MessageExt message =
+                new MessageExt(queue.id(), request.number(BORN_MILLIS), host, server.machine.millis(), host, null);
         message.setTopic(queue.topic());
         message.setBody(body);
         message.setBodyCRC(UtilAll.crc32(body));

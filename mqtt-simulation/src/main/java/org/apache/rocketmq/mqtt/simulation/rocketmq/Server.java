@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.function.Consumer;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import java.util.function.Consumer;
 import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.jspecify.annotations.Nullable;
+
 /** The machine and the disk of a master or slave. It starts a new process after each failure. */
 final class Server {
     static final int PORT = 10_911;
@@ -26,7 +27,10 @@ final class Server {
         this.address = machine.ip().getHostAddress() + ":" + PORT;
     }
 
-    @Nullable BrokerProcess running() { return running; }
+    @Nullable
+    BrokerProcess running() {
+        return running;
+    }
 
     void ifRunning(Consumer<BrokerProcess> action) {
         if (running != null) {
@@ -35,7 +39,9 @@ final class Server {
     }
 
     /** 0 if the topic does not exist. */
-    int queuesOf(String topic) { return MixAll.isLmq(topic) ? 1 : group.topics.getOrDefault(topic, 0); }
+    int queuesOf(String topic) {
+        return MixAll.isLmq(topic) ? 1 : group.topics.getOrDefault(topic, 0);
+    }
 
     void start() {
         BrokerProcess started = new BrokerProcess(group, this);

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
 import java.util.List;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
+
 /** The connection of a slave to one term of a master. Outside controller mode, its truncation stands for an operator's repair. */
 final class SlaveRole {
     final BrokerProcess broker;
@@ -19,11 +20,17 @@ final class SlaveRole {
         this.log = broker.server.log;
     }
 
-    void connect() { tell(() -> master.greet(this)); }
+    void connect() {
+        tell(() -> master.greet(this));
+    }
 
-    boolean isActive() { return broker.process.isAlive() && equals(broker.asSlave()); }
+    boolean isActive() {
+        return broker.process.isAlive() && equals(broker.asSlave());
+    }
 
-    int confirmed() { return Math.min(confirmed, log.count()); }
+    int confirmed() {
+        return Math.min(confirmed, log.count());
+    }
 
     void truncate(List<StoredMessage> all) {
         int before = log.count();

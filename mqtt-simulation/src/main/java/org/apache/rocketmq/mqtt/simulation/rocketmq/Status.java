@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.time.Duration;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
-import org.apache.rocketmq.remoting.protocol.body.KVTable;
-import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
 import org.apache.rocketmq.remoting.protocol.body.EpochEntryCache;
 import org.apache.rocketmq.remoting.protocol.body.GetBrokerLiteInfoResponseBody;
+import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
+import org.apache.rocketmq.remoting.protocol.body.KVTable;
+
 /** What one process reports about itself. */
 final class Status {
     private final BrokerProcess broker;
@@ -22,11 +23,17 @@ final class Status {
         this.bootMillis = broker.server.machine.millis();
     }
 
-    void stored(StoredMessage message) { storedBytes += message.size(); }
+    void stored(StoredMessage message) {
+        storedBytes += message.size();
+    }
 
     byte[] configuration() {
         int permission = broker.group.permission();
-        return configurations.computeIfAbsent(broker.id() + " " + permission, first -> broker.setup.configuration(broker.group.name(), broker.id(), permission).getBytes(StandardCharsets.UTF_8));
+        return configurations.computeIfAbsent(
+                broker.id() + " " + permission,
+                first -> broker.setup
+                        .configuration(broker.group.name(), broker.id(), permission)
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
     byte[] runtimeInfo() {
@@ -35,7 +42,10 @@ final class Status {
         Map<String, String> all = info.getTable();
         all.put("brokerVersionDesc", broker.setup.flavour().version);
         all.put("bootTimestamp", Long.toString(bootMillis));
-        all.put("runtime", "[ " + up.toDays() + " days, " + up.toHoursPart() + " hours, " + up.toMinutesPart() + " minutes, " + up.toSecondsPart() + " seconds ]");
+        all.put(
+                "runtime",
+                "[ " + up.toDays() + " days, " + up.toHoursPart() + " hours, " + up.toMinutesPart() + " minutes, "
+                        + up.toSecondsPart() + " seconds ]");
         all.put("commitLogMinOffset", "0");
         all.put("commitLogMaxOffset", Long.toString(broker.server.log.end()));
         all.put("putMessageSizeTotal", Long.toString(storedBytes));
@@ -59,7 +69,9 @@ final class Status {
     void epochs(Request request) {
         CommitLog log = broker.server.log;
         if (broker.setup.replication().hasController()) {
-            request.succeed(new EpochEntryCache(RocketMq.CLUSTER, broker.group.name(), broker.id(), log.epochs(), log.end()).encode());
+            request.succeed(
+                    new EpochEntryCache(RocketMq.CLUSTER, broker.group.name(), broker.id(), log.epochs(), log.end())
+                            .encode());
         } else {
             request.refuse(ResponseCode.SYSTEM_ERROR, "only for controllerMode");
         }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.nio.ByteBuffer;
-import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+
 /** A record of a commit log. A master and its slave share the object, so identity tells it from a later one at its offset. */
 public final class StoredMessage {
     final MessageExt message;
@@ -26,25 +27,42 @@ public final class StoredMessage {
         }
     }
 
-    public String topic() { return message.getTopic(); }
+    public String topic() {
+        return message.getTopic();
+    }
 
-    public Map<String, String> properties() { return message.getProperties(); }
+    public Map<String, String> properties() {
+        return message.getProperties();
+    }
 
-    public byte[] body() { return message.getBody(); }
+    public byte[] body() {
+        return message.getBody();
+    }
 
-    long offset() { return message.getCommitLogOffset(); }
+    long offset() {
+        return message.getCommitLogOffset();
+    }
 
-    int size() { return bytes.length; }
+    int size() {
+        return bytes.length;
+    }
 
-    long end() { return offset() + size(); }
+    long end() {
+        return offset() + size();
+    }
 
-    long storedMillis() { return message.getStoreTimestamp(); }
+    long storedMillis() {
+        return message.getStoreTimestamp();
+    }
 
-    String id() { return MessageDecoder.createMessageId(message.getStoreHost(), offset()); }
+    String id() {
+        return MessageDecoder.createMessageId(message.getStoreHost(), offset());
+    }
 
     /** The body of an answer with these messages. */
     static byte[] encode(List<StoredMessage> messages) {
-        ByteBuffer all = ByteBuffer.allocate(messages.stream().mapToInt(StoredMessage::size).sum());
+        ByteBuffer all = ByteBuffer.allocate(
+                messages.stream().mapToInt(StoredMessage::size).sum());
         messages.forEach(each -> all.put(each.bytes));
         return all.array();
     }

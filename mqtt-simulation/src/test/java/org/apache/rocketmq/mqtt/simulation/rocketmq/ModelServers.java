@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.net.InetSocketAddress;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
 import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.apache.rocketmq.mqtt.simulation.net.Sockets;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The model in a world of its own. */
 final class ModelServers implements Servers {
     final World world = new World(1);
@@ -32,19 +34,29 @@ final class ModelServers implements Servers {
     }
 
     @Override
-    public InetSocketAddress nameServer() { return cluster.nameServer.machine.address(NameServer.PORT); }
+    public InetSocketAddress nameServer() {
+        return cluster.nameServer.machine.address(NameServer.PORT);
+    }
 
     @Override
-    public InetSocketAddress master() { return broker.master().address(Server.PORT); }
+    public InetSocketAddress master() {
+        return broker.master().address(Server.PORT);
+    }
 
     @Override
-    public InetSocketAddress slave() { return broker.roles.slave().orElseThrow().machine.address(Server.PORT); }
+    public InetSocketAddress slave() {
+        return broker.roles.slave().orElseThrow().machine.address(Server.PORT);
+    }
 
     @Override
-    public ChannelFuture connect(InetSocketAddress server, Consumer<Channel> init) { return sockets.connect(server, init); }
+    public ChannelFuture connect(InetSocketAddress server, Consumer<Channel> init) {
+        return sockets.connect(server, init);
+    }
 
     @Override
-    public RemotingCommand await(CompletableFuture<RemotingCommand> answer) { return world.await(answer, PATIENCE); }
+    public RemotingCommand await(CompletableFuture<RemotingCommand> answer) {
+        return world.await(answer, PATIENCE);
+    }
 
     @Override
     public void awaitUntil(BooleanSupplier condition) {

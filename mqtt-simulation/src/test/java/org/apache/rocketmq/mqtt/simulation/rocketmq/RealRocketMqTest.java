@@ -1,21 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
+
 /** The contract with the releases of RocketMQ. */
 class RealRocketMqTest {
-@Nested class Version4 extends RocketMqContract { Version4() { super(Flavour.V4_9, false); }
+    @Nested
+    class Version4 extends RocketMqContract {
+        Version4() {
+            super(Flavour.V4_9, false);
+        }
 
-@Override Servers start(Path folder) throws IOException { return new RealServers(setup, folder); } }
+        @Override
+        Servers start(Path folder) throws IOException {
+            return new RealServers(setup, folder);
+        }
+    }
 
-@Nested class Version5 extends RocketMqContract { Version5() { super(Flavour.V5, false); }
+    @Nested
+    class Version5 extends RocketMqContract {
+        Version5() {
+            super(Flavour.V5, false);
+        }
 
-@Override Servers start(Path folder) throws IOException { return new RealServers(setup, folder); } }
+        @Override
+        Servers start(Path folder) throws IOException {
+            return new RealServers(setup, folder);
+        }
+    }
 
-@Nested class Version5WithRocksDb extends RocketMqContract { Version5WithRocksDb() { super(Flavour.V5, true); }
+    @Nested
+    class Version5WithRocksDb extends RocketMqContract {
+        Version5WithRocksDb() {
+            super(Flavour.V5, true);
+        }
 
-@Override Servers start(Path folder) throws IOException { return new RealServers(setup, folder); } }
-
+        @Override
+        Servers start(Path folder) throws IOException {
+            return new RealServers(setup, folder);
+        }
+    }
 }

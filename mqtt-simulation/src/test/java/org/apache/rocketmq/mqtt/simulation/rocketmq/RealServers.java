@@ -1,32 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.apache.rocketmq.common.constant.PermName;
-import org.apache.rocketmq.mqtt.embedded.FreePorts;
-import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.rocketmq.common.constant.PermName;
+import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
+import org.apache.rocketmq.mqtt.embedded.FreePorts;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.awaitility.Awaitility;
 
 /** Processes of an unchanged RocketMQ, with the settings that the model reports. The embedded one has another store. */
@@ -43,10 +44,12 @@ final class RealServers implements Servers {
 
     RealServers(BrokerSetup setup, Path folder) throws IOException {
         this.folder = folder;
-        this.classPath = setup.isV5() ? System.getProperty("java.class.path") : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
+        this.classPath =
+                setup.isV5() ? System.getProperty("java.class.path") : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
         Path conf = Files.createDirectories(folder.resolve("conf"));
         for (String part : List.of("namesrv", "broker")) {
-            Files.writeString(conf.resolve("logback_" + part + ".xml"), "<configuration><root level=\"OFF\"/></configuration>");
+            Files.writeString(
+                    conf.resolve("logback_" + part + ".xml"), "<configuration><root level=\"OFF\"/></configuration>");
         }
         try {
             launch("names", "namesrv.NamesrvStartup", "listenPort=" + nameServerPort);
@@ -59,11 +62,22 @@ final class RealServers implements Servers {
     }
 
     private String brokerSettings(BrokerSetup setup, int id, int port) {
-        return setup.configuration(BROKER, id, PermName.PERM_READ | PermName.PERM_WRITE) + String.join("\n",
-                "namesrvAddr=" + LOOPBACK + ":" + nameServerPort, "listenPort=" + port, "haListenPort=" + (port + 1),
-                "haMasterAddress=" + LOOPBACK + ":" + (masterPort + 1),
-                "brokerIP1=" + LOOPBACK, "brokerIP2=" + LOOPBACK, "mappedFileSizeConsumeQueue=20000", "maxHashSlotNum=1000", "maxIndexNum=4000",
-                "timerWheelEnable=false", "waitTimeMillsInSendQueue=30000", "osPageCacheBusyTimeOutMills=30000", "diskMaxUsedSpaceRatio=95");
+        return setup.configuration(BROKER, id, PermName.PERM_READ | PermName.PERM_WRITE)
+                + String.join(
+                        "\n",
+                        "namesrvAddr=" + LOOPBACK + ":" + nameServerPort,
+                        "listenPort=" + port,
+                        "haListenPort=" + (port + 1),
+                        "haMasterAddress=" + LOOPBACK + ":" + (masterPort + 1),
+                        "brokerIP1=" + LOOPBACK,
+                        "brokerIP2=" + LOOPBACK,
+                        "mappedFileSizeConsumeQueue=20000",
+                        "maxHashSlotNum=1000",
+                        "maxIndexNum=4000",
+                        "timerWheelEnable=false",
+                        "waitTimeMillsInSendQueue=30000",
+                        "osPageCacheBusyTimeOutMills=30000",
+                        "diskMaxUsedSpaceRatio=95");
     }
 
     private void launch(String name, String main, String settings) throws IOException {
@@ -71,34 +85,67 @@ final class RealServers implements Servers {
         Path output = folder.resolve(name + ".out");
         List<String> command = new ArrayList<>(EmbeddedProcess.SHORT_LIVED);
         command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx256m", "--add-opens=java.base/java.nio=ALL-UNNAMED", "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED", "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
-                "-Djava.net.preferIPv4Stack=true", "-Dtls.server.mode=disabled", "-Djava.io.tmpdir=" + folder, "-Drocketmq.home.dir=" + folder, "-Duser.home=" + folder.resolve(name),
-                "-cp", classPath, "org.apache.rocketmq." + main, "-c", conf.toString()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        command.addAll(List.of(
+                "-Xmx256m",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
+                "-Djava.net.preferIPv4Stack=true",
+                "-Dtls.server.mode=disabled",
+                "-Djava.io.tmpdir=" + folder,
+                "-Drocketmq.home.dir=" + folder,
+                "-Duser.home=" + folder.resolve(name),
+                "-cp",
+                classPath,
+                "org.apache.rocketmq." + main,
+                "-c",
+                conf.toString()));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         processes.put(name, process);
-        Awaitility.await().atMost(PATIENCE).until(() -> !process.isAlive() || Files.readString(output).contains("boot success"));
-        assertThat(process.isAlive()).as("%s runs: %s", name, Files.readString(output)).isTrue();
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> !process.isAlive() || Files.readString(output).contains("boot success"));
+        assertThat(process.isAlive())
+                .as("%s runs: %s", name, Files.readString(output))
+                .isTrue();
     }
 
     @Override
-    public InetSocketAddress nameServer() { return new InetSocketAddress(LOOPBACK, nameServerPort); }
+    public InetSocketAddress nameServer() {
+        return new InetSocketAddress(LOOPBACK, nameServerPort);
+    }
 
     @Override
-    public InetSocketAddress master() { return new InetSocketAddress(LOOPBACK, masterPort); }
+    public InetSocketAddress master() {
+        return new InetSocketAddress(LOOPBACK, masterPort);
+    }
 
     @Override
-    public InetSocketAddress slave() { return new InetSocketAddress(LOOPBACK, slavePort); }
+    public InetSocketAddress slave() {
+        return new InetSocketAddress(LOOPBACK, slavePort);
+    }
 
     @Override
     public ChannelFuture connect(InetSocketAddress server, Consumer<Channel> init) {
-        return new Bootstrap().group(loop).channel(NioSocketChannel.class).handler(new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) { init.accept(channel); }
-        }).connect(server);
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioSocketChannel.class)
+                .handler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        init.accept(channel);
+                    }
+                })
+                .connect(server);
     }
 
     @Override
-    public RemotingCommand await(CompletableFuture<RemotingCommand> answer) { return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join(); }
+    public RemotingCommand await(CompletableFuture<RemotingCommand> answer) {
+        return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    }
 
     @Override
     public void awaitUntil(BooleanSupplier condition) {

@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.rocketmq;
 
-import java.util.List;
-import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.rocketmq.common.MQVersion;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.sysflag.PullSysFlag;
+import org.apache.rocketmq.remoting.netty.NettyDecoder;
+import org.apache.rocketmq.remoting.netty.NettyEncoder;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.SerializeType;
-import org.apache.rocketmq.remoting.netty.NettyEncoder;
-import org.apache.rocketmq.remoting.netty.NettyDecoder;
-import org.apache.rocketmq.common.MQVersion;
-import org.apache.rocketmq.common.sysflag.PullSysFlag;
-import org.apache.rocketmq.common.message.MessageExt;
-import org.apache.rocketmq.common.message.MessageDecoder;
+
 /** A name server, a master and its slave, real or simulated. Each request has a connection of its own. */
 interface Servers extends AutoCloseable {
     String BROKER = "broker-a";
@@ -55,14 +56,56 @@ interface Servers extends AutoCloseable {
     }
 
     static RemotingCommand send(String topic, int queueId, String body, Map<String, String> properties) {
-        RemotingCommand request = request(RequestCode.SEND_MESSAGE_V2, "a", "GID_MQTT_SEND", "b", topic, "c", "TBW102", "d", 4, "e", queueId, "f", 0, "g", 1, "h", 0, "j", 0);
+        RemotingCommand request = request(
+                RequestCode.SEND_MESSAGE_V2,
+                "a",
+                "GID_MQTT_SEND",
+                "b",
+                topic,
+                "c",
+                "TBW102",
+                "d",
+                4,
+                "e",
+                queueId,
+                "f",
+                0,
+                "g",
+                1,
+                "h",
+                0,
+                "j",
+                0);
         request.addExtField("i", MessageDecoder.messageProperties2String(properties));
         request.setBody(body.getBytes(StandardCharsets.UTF_8));
         return request;
     }
 
     static RemotingCommand pull(String topic, long offset, long holdMillis) {
-        return request(RequestCode.PULL_MESSAGE, "consumerGroup", "CID_RMQ_SYS_CONTRACT", "topic", topic, "queueId", 0, "queueOffset", offset, "maxMsgNums", 100, "sysFlag", PullSysFlag.buildSysFlag(false, holdMillis > 0, true, false), "commitOffset", 0, "suspendTimeoutMillis", holdMillis, "subscription", "*", "subVersion", 0, "expressionType", "TAG");
+        return request(
+                RequestCode.PULL_MESSAGE,
+                "consumerGroup",
+                "CID_RMQ_SYS_CONTRACT",
+                "topic",
+                topic,
+                "queueId",
+                0,
+                "queueOffset",
+                offset,
+                "maxMsgNums",
+                100,
+                "sysFlag",
+                PullSysFlag.buildSysFlag(false, holdMillis > 0, true, false),
+                "commitOffset",
+                0,
+                "suspendTimeoutMillis",
+                holdMillis,
+                "subscription",
+                "*",
+                "subVersion",
+                0,
+                "expressionType",
+                "TAG");
     }
 
     static List<MessageExt> messages(RemotingCommand answer) {
@@ -70,16 +113,22 @@ interface Servers extends AutoCloseable {
     }
 
     static List<String> bodies(RemotingCommand answer) {
-        return messages(answer).stream().map(each -> new String(each.getBody(), StandardCharsets.UTF_8)).toList();
+        return messages(answer).stream()
+                .map(each -> new String(each.getBody(), StandardCharsets.UTF_8))
+                .toList();
     }
 
-    default RemotingCommand call(InetSocketAddress server, RemotingCommand request) { return await(begin(server, request)); }
+    default RemotingCommand call(InetSocketAddress server, RemotingCommand request) {
+        return await(begin(server, request));
+    }
 
     default CompletableFuture<RemotingCommand> begin(InetSocketAddress server, RemotingCommand request) {
         CompletableFuture<RemotingCommand> answer = new CompletableFuture<>();
         SimpleChannelInboundHandler<RemotingCommand> handler = new SimpleChannelInboundHandler<>() {
             @Override
-            public void channelActive(ChannelHandlerContext context) { ChannelFuture unused = context.writeAndFlush(request); }
+            public void channelActive(ChannelHandlerContext context) {
+                ChannelFuture unused = context.writeAndFlush(request);
+            }
 
             @Override
             protected void channelRead0(ChannelHandlerContext context, RemotingCommand response) {
@@ -88,13 +137,16 @@ interface Servers extends AutoCloseable {
             }
 
             @Override
-            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) { answer.completeExceptionally(cause); }
-        };
-        connect(server, channel -> channel.pipeline().addLast(new NettyEncoder(), new NettyDecoder(), handler)).addListener(connected -> {
-            if (!connected.isSuccess()) {
-                answer.completeExceptionally(connected.cause());
+            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                answer.completeExceptionally(cause);
             }
-        });
+        };
+        connect(server, channel -> channel.pipeline().addLast(new NettyEncoder(), new NettyDecoder(), handler))
+                .addListener(connected -> {
+                    if (!connected.isSuccess()) {
+                        answer.completeExceptionally(connected.cause());
+                    }
+                });
         return answer;
     }
 }
