@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Collections for all modules, also for the values of the model. Not for plug-ins. */
+@NullMarked
+package org.apache.rocketmq.mqtt.common.internal.collect;
+
+import org.jspecify.annotations.NullMarked;
