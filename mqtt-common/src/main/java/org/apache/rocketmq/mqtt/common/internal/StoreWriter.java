@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -125,8 +126,8 @@ public final class StoreWriter implements MessageStore, RetryStore, Redelivery {
     /** Like {@link #appendOnce}, for a message of the gateway itself that only some subscribers may get. */
     public CompletionStage<Void> appendTo(
             Message message, Collection<QueueName> targets, String key, boolean mayBeStored, BooleanSupplier permit) {
-        return write(
-                new Store.Write(StoreArchive.idOfKey(key), message, Set.copyOf(targets), 0, null, mayBeStored, permit));
+        return write(new Store.Write(
+                StoreArchive.idOfKey(key), message, Ordered.copyOf(targets), 0, null, mayBeStored, permit));
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.model;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record QueuePosition(@Nullable StartPoint start, StartPoint next, Map<String, List<Long>> early) {
 
     public QueuePosition {
-        early = Map.copyOf(early);
+        early = Ordered.copyOf(early);
     }
 
     /** The position in a stored session. */

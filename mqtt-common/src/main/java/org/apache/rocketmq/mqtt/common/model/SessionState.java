@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 
 /**
  * The stored state of a persistent session (MQTT 3.1.1 section 3.1.2.4).
@@ -32,16 +32,14 @@ public record SessionState(
 
     public static final SessionState EMPTY = new SessionState(Map.of(), Map.of(), List.of(), Map.of());
 
-    private static final int MOST_IN_COMPACT_MAP = 32;
-
     public SessionState {
-        subscriptions = copyOf(subscriptions);
-        positions = copyOf(positions);
+        subscriptions = Ordered.copyOf(subscriptions);
+        positions = Ordered.copyOf(positions);
         inflight = List.copyOf(inflight);
-        received = Map.copyOf(received);
-        options = copyOf(options);
-        sentAhead = copyOf(sentAhead);
-        offsets = copyOf(offsets);
+        received = Ordered.copyOf(received);
+        options = Ordered.copyOf(options);
+        sentAhead = Ordered.copyOf(sentAhead);
+        offsets = Ordered.copyOf(offsets);
     }
 
     /** A session that has sent nothing beyond its positions. */
@@ -176,13 +174,13 @@ public record SessionState(
         } else if (change instanceof SessionChange.ReachedOffset reached && positions.containsKey(reached.queue())) {
             Map<String, Long> byBroker = new HashMap<>(all.getOrDefault(reached.queue(), Map.of()));
             byBroker.put(reached.broker(), reached.offset());
-            all.put(reached.queue(), Map.copyOf(byBroker));
+            all.put(reached.queue(), Ordered.copyOf(byBroker));
         } else if (change instanceof SessionChange.Moved moved
                 && positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
             all.computeIfPresent(moved.queue(), (queue, before) -> {
                 Map<String, Long> others = new HashMap<>(before);
                 others.remove(moved.broker());
-                return others.isEmpty() ? null : Map.copyOf(others);
+                return others.isEmpty() ? null : Ordered.copyOf(others);
             });
         }
     }
@@ -205,17 +203,12 @@ public record SessionState(
         if (byBroker.isEmpty()) {
             all.remove(ahead.queue());
         } else {
-            all.put(ahead.queue(), Map.copyOf(byBroker));
+            all.put(ahead.queue(), Ordered.copyOf(byBroker));
         }
     }
 
     private static void send(Delivery delivery, Map<Integer, Delivery> inflight) {
         inflight.remove(delivery.packetId()); // a packet id that is used again moves to the end
         inflight.put(delivery.packetId(), delivery);
-    }
-
-    /** {@link Map#copyOf} takes quadratic time for numbered topics, whose hash codes are close to each other. */
-    private static <K, V> Map<K, V> copyOf(Map<K, V> map) {
-        return map.size() <= MOST_IN_COMPACT_MAP ? Map.copyOf(map) : Collections.unmodifiableMap(new HashMap<>(map));
     }
 }

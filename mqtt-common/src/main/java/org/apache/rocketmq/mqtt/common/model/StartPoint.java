@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.common.model;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 
 /**
  * Where a subscription starts to read. Queue entries have the order of the commit log, so one offset is a valid start
@@ -19,7 +20,7 @@ public record StartPoint(Map<String, Long> marks) {
     public static final long UNKNOWN = Long.MAX_VALUE;
 
     public StartPoint {
-        marks = Map.copyOf(marks);
+        marks = Ordered.copyOf(marks);
     }
 
     /** The commit log offset for a broker; 0 if the broker was not known when the start point was made. */

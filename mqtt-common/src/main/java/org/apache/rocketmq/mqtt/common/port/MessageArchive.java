@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.common.port;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
@@ -52,7 +53,7 @@ public interface MessageArchive {
             Set<QueueName> queues,
             boolean isFromGateway) {
         public Found {
-            queues = Set.copyOf(queues);
+            queues = Ordered.copyOf(queues);
         }
 
         /** A message without a publisher and without light queues counts as one of a backend service. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ public final class PublishEncoder {
 
     /** The aliases that the client knows, by topic. */
     public Map<String, Integer> aliases() {
-        return Map.copyOf(aliases);
+        return Ordered.copyOf(aliases);
     }
 
     /** Continues with the {@link #aliases} of the connection's last gateway. */

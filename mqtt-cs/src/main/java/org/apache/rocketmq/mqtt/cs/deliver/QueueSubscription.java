@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Omission;
@@ -400,7 +401,7 @@ public final class QueueSubscription extends QueueWatch.Subscriber {
     void learnOffset(String broker, long offset) {
         Map<String, Long> changed = new HashMap<>(offsets);
         changed.put(broker, offset);
-        offsets = Map.copyOf(changed);
+        offsets = Ordered.copyOf(changed);
     }
 
     /** The offsets by broker that have changed in this connection. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.LightQueues.Interest;
@@ -129,7 +130,7 @@ final class QueueWatch implements QueueListener {
         if (!queue.equals(queueByBroker.get(queue.broker()))) {
             Map<String, SharedQueue> all = new HashMap<>(queueByBroker);
             all.put(queue.broker(), queue);
-            queueByBroker = Map.copyOf(all); // a fifth of the size, for each queue of a fleet
+            queueByBroker = Ordered.copyOf(all); // a fifth of the size, for each queue of a fleet
         }
         loop.scheduler.wake(subscriptions, each -> each.messagesArrived(queue));
     }
@@ -142,7 +143,7 @@ final class QueueWatch implements QueueListener {
         }
         Map<String, SharedQueue> rest = new HashMap<>(queueByBroker);
         rest.remove(broker);
-        queueByBroker = Map.copyOf(rest);
+        queueByBroker = Ordered.copyOf(rest);
         if (position > from.at(broker)) {
             from = from.with(broker, position); // so that a session that needs earlier messages asks the store again
         }

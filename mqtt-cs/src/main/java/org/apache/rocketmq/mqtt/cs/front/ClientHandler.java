@@ -143,7 +143,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
         pings.readFromClient(bytes, loop.now());
         if (endHandshake()) { // the address and the certificate are known now
             channel.pipeline().addFirst(new ActivityHandler(this::noticed));
-            transit = new Transit(loop.budget());
+            transit = new Transit(loop.budget(), channel.alloc());
             deadline = loop.now() + loop.connectTimeout().toNanos();
             attempt = new CompletableFuture<>();
             router.addAfter(loop.order().add(ConnectionOrigin.of(channel).address(), bytes, attempt), this);
@@ -281,7 +281,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements LinkOu
     /** The gateway gives the connection back, as soon as it knows that no further bytes are on their way. */
     void pause() {
         send(LinkFrame.Signal.PAUSED);
-        transit = new Transit(loop.budget());
+        transit = new Transit(loop.budget(), channel.alloc());
     }
 
     /** @param isDeclined whether the gateway has not started a session; then the client keeps its deadline */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.front;
 
+import io.netty.buffer.ByteBufAllocator;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.cs.FrontConnection.Handover;
@@ -20,9 +21,9 @@ final class Transit {
     private final BufferLimit budget;
     private Handover handover = NEW_CONNECTION;
 
-    Transit(BufferLimit budget) {
+    Transit(BufferLimit budget, ByteBufAllocator allocator) {
         this.budget = budget;
-        this.unread = new UnreadBytes(budget);
+        this.unread = new UnreadBytes(budget, allocator);
     }
 
     /** Takes what the gateway has given back. Returns false if the budget is exceeded. */

@@ -59,7 +59,7 @@ final class FrontLink extends LinkHandler {
 
     @SuppressWarnings("FutureReturnValueIgnored") // on the event loop, a channel registers at once
     private void open(int id, LinkFrame.Open open) {
-        StreamChannel stream = new StreamChannel(this, id, open, budget);
+        StreamChannel stream = new StreamChannel(this, id, open, budget, channel.alloc());
         streams.put(id, stream);
         channel.eventLoop().register(stream);
         try {

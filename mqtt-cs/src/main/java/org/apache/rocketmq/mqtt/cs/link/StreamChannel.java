@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.cs.link;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AbstractChannel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelMetadata;
@@ -49,7 +49,7 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
     private boolean mustMove;
     private volatile boolean open = true;
 
-    StreamChannel(FrontLink link, int stream, LinkFrame.Open frame, BufferLimit budget) {
+    StreamChannel(FrontLink link, int stream, LinkFrame.Open frame, BufferLimit budget, ByteBufAllocator allocator) {
         super(null);
         this.link = link;
         this.stream = stream;
@@ -57,9 +57,9 @@ final class StreamChannel extends AbstractChannel implements FrontConnection, Li
         this.address = frame.source().address();
         this.credit = frame.credit();
         this.arrival = frame.handover().ticket().isEmpty() ? null : frame.handover();
-        this.unread = new UnreadBytes(budget);
+        this.unread = new UnreadBytes(budget, allocator);
         unread.append(frame.unread());
-        config.setAllocator(PooledByteBufAllocator.DEFAULT);
+        config.setAllocator(allocator);
     }
 
     /** Passes on what came with the stream, even if reading is paused: a session must know that its client has left. */

@@ -2,15 +2,17 @@
 package org.apache.rocketmq.mqtt.cs.link;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
 /** Bytes of a client that no session has read yet. They count for a {@link BufferLimit}. Event loop only. */
 public final class UnreadBytes {
     private final BufferLimit budget;
+    private final ByteBufAllocator allocator;
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
-    public UnreadBytes(BufferLimit budget) {
+    public UnreadBytes(BufferLimit budget, ByteBufAllocator allocator) {
+        this.allocator = allocator;
         this.budget = budget;
     }
 
@@ -21,7 +23,7 @@ public final class UnreadBytes {
         }
         int before = bytes.capacity();
         if (before == 0) {
-            bytes = PooledByteBufAllocator.DEFAULT.buffer(later.readableBytes());
+            bytes = allocator.buffer(later.readableBytes());
         }
         return budget.resize(before, bytes.writeBytes(later).capacity());
     }

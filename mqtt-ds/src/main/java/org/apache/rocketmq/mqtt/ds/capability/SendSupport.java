@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.capability;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 
 /**
  * How a broker stores several messages at once.
@@ -68,7 +69,7 @@ public record SendSupport(
             facts.setting("regionId").ifPresent(region -> added.put(MessageConst.PROPERTY_MSG_REGION, region));
             facts.setting("traceOn").ifPresent(isOn -> added.put(MessageConst.PROPERTY_TRACE_SWITCH, isOn));
         }
-        return Map.copyOf(added);
+        return Ordered.copyOf(added);
     }
 
     /** With one thread, the only danger is a refused message whose successors are accepted. */

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.LmqNames;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +104,6 @@ public record RouteRequest(Message message, String node, long run, Set<String> s
                         message,
                         sender.substring(space + 1),
                         MessageCodec.numberIn(sender.substring(0, space), Long.MAX_VALUE),
-                        served == null ? Set.of() : Set.copyOf(List.of(served.split(",", -1))));
+                        served == null ? Set.of() : Ordered.copyOf(List.of(served.split(",", -1))));
     }
 }

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.ds.internal;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 
 /**
  * Which RocketMQ topics devices reach, beside those that gateways created.
@@ -24,8 +25,8 @@ public record TopicAccess(Others others, Set<String> open, Set<String> closed) {
     }
 
     public TopicAccess {
-        open = Set.copyOf(open);
-        closed = Set.copyOf(closed);
+        open = Ordered.copyOf(open);
+        closed = Ordered.copyOf(closed);
     }
 
     public boolean lists(String topic) {

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.read;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.UnreadMessages.Content;
@@ -115,7 +115,7 @@ final class SubscribedQueue {
             }
             Map<Broker, SharedQueueReader> rest = new HashMap<>(readers);
             rest.remove(broker);
-            readers = snapshot(rest);
+            readers = Ordered.copyOf(rest);
             isIdle = reader.closeAfter(IDLE_SWEEPS);
             arrivals.add(name, broker, reader.latestArrival());
         }
@@ -264,14 +264,9 @@ final class SubscribedQueue {
         if (!subscribers.isEmpty() && !readers.containsKey(broker)) {
             Map<Broker, SharedQueueReader> all = new HashMap<>(readers);
             all.put(broker, factory.create(this, broker, earliestStart(broker, arrival)));
-            readers = snapshot(all);
+            readers = Ordered.copyOf(all);
         }
         return readers.get(broker);
-    }
-
-    /** Small for one broker, and in an order that is the same in each process. */
-    private static Map<Broker, SharedQueueReader> snapshot(Map<Broker, SharedQueueReader> readers) {
-        return readers.size() > 1 ? Collections.unmodifiableMap(readers) : Map.copyOf(readers);
     }
 
     private long earliestStart(Broker broker, long arrival) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.TopicQueues;
@@ -93,7 +94,7 @@ final class TopicHistory {
 
     private void use(List<QueueAddress> found) {
         boolean isChanged = !listed.containsAll(found);
-        listed = Set.copyOf(found);
+        listed = Ordered.copyOf(found);
         for (QueueAddress queue : found) {
             List<QueueAddress> atBroker = queues.computeIfAbsent(queue.broker(), first -> new ArrayList<>());
             if (!atBroker.contains(queue)) {

@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.client;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -20,13 +21,13 @@ record MetaBookmarks(MetaOperations meta, String node, LongSupplier incarnation)
 
     @Override
     public CompletionStage<Void> save(String duty, Map<String, Long> bookmarks) {
-        return meta.done(new Command.SaveOfDuty(node, incarnation.getAsLong(), duty, Map.copyOf(bookmarks)))
+        return meta.done(new Command.SaveOfDuty(node, incarnation.getAsLong(), duty, Ordered.copyOf(bookmarks)))
                 .thenApply(outcome -> null);
     }
 
     @Override
     public CompletionStage<Boolean> saveIf(Map<String, Long> expected, Map<String, Long> bookmarks) {
-        return meta.done(new Command.SaveBookmarksIf(Map.copyOf(expected), Map.copyOf(bookmarks)))
+        return meta.done(new Command.SaveBookmarksIf(Ordered.copyOf(expected), Ordered.copyOf(bookmarks)))
                 .thenApply(outcome -> ((Result.Compared) outcome.result()).isAsExpected());
     }
 }

@@ -20,6 +20,7 @@ import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
+import org.apache.rocketmq.mqtt.common.internal.collect.Ordered;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -118,7 +119,7 @@ final class MetaSessionStore
                 node,
                 request.cleanStart(),
                 request.will(),
-                Map.copyOf(request.positions()),
+                Ordered.copyOf(request.positions()),
                 request.expirySeconds());
     }
 
@@ -205,7 +206,7 @@ final class MetaSessionStore
     }
 
     private static Set<Integer> notTaken(Outcome outcome) {
-        return outcome.result() instanceof Result.NotTaken not ? Set.copyOf(not.packetIds()) : Set.of();
+        return outcome.result() instanceof Result.NotTaken not ? Ordered.copyOf(not.packetIds()) : Set.of();
     }
 
     @Override
