@@ -87,6 +87,49 @@
       <allow pkg="org.apache.rocketmq.remoting"/>
       <allow pkg="com.google.common"/>
       <allow pkg="org.apache.rocketmq.logging"/>
+      <disallow pkg="org.apache.rocketmq.mqtt.ds.broker.pull"/>
+      <disallow pkg="org.apache.rocketmq.mqtt.ds.broker.trial"/>
+
+      <!-- Plug-ins use the classes of this package, so they cannot move. Each part is below or above all of them. -->
+      <subpackage name="remoting">
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="topology">
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.topology"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="log">
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.topology"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.log"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="health">
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.health"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="queue">
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.queue"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="pull">
+        <allow class="org\.apache\.rocketmq\.mqtt\.ds\.broker\.[A-Z].*" regex="true"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.queue"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.pull"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
+      <subpackage name="trial">
+        <allow class="org\.apache\.rocketmq\.mqtt\.ds\.broker\.[A-Z].*" regex="true"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.remoting"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.topology"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.health"/>
+        <allow pkg="org.apache.rocketmq.mqtt.ds.broker.trial"/>
+        <disallow pkg="org.apache.rocketmq.mqtt.ds.broker"/>
+      </subpackage>
     </subpackage>
   </subpackage>
 

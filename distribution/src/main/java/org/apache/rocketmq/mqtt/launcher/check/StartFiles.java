@@ -19,7 +19,7 @@ import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.auth.AuthFiles;
 import org.apache.rocketmq.mqtt.cs.peer.PeerSettings;
 import org.apache.rocketmq.mqtt.cs.transport.Transports;
-import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
+import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
 import org.apache.rocketmq.mqtt.launcher.Plugin;
 import org.apache.rocketmq.mqtt.launcher.config.AccessSettings;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.ds.broker.OwnMessageSkipper;
+import org.apache.rocketmq.mqtt.ds.broker.pull.OwnMessageSkipper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

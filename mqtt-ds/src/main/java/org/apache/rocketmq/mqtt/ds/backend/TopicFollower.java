@@ -18,7 +18,7 @@ import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
-import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -12,7 +12,7 @@ import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
  * Encodes the messages of a batch like {@link MessageDecoder#encodeMessages}, which would need a copy of the properties
  * and of the payload of each message.
  */
-final class BatchBody {
+public final class BatchBody {
 
     /** Size, magic code, checksum, flag, length of the body, and length of the properties. */
     private static final int FIXED_BYTES = 5 * Integer.BYTES + Short.BYTES;
@@ -20,7 +20,7 @@ final class BatchBody {
     private BatchBody() {}
 
     /** @param shared properties of all messages; they come last, so they replace those with the same name */
-    static byte[] encode(List<Content> messages, Map<String, String> shared) {
+    public static byte[] encode(List<Content> messages, Map<String, String> shared) {
         byte[] sharedProperties = bytesOf(shared);
         byte[][] properties = new byte[messages.size()][];
         int size = 0;

@@ -9,6 +9,17 @@ import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.AtomicValue;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
+import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogDoubts;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
+import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
+import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueUse;
+import org.apache.rocketmq.mqtt.ds.broker.topology.BrokerServers;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
+import org.apache.rocketmq.mqtt.ds.broker.topology.ReplicaChoice;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.jspecify.annotations.Nullable;
@@ -235,7 +246,7 @@ public final class Broker {
     }
 
     /** Whether subscribers can read the messages that the broker stores now, as far as is known. */
-    boolean delivers() {
+    public boolean delivers() {
         return capabilities().hasLightQueues() && !index.isStalled();
     }
 
@@ -246,7 +257,7 @@ public final class Broker {
 
     /** Whether the master needs a file for each light queue. It drops the entries of one that it cannot open. */
     public boolean opensFilesForLightQueues() {
-        LightQueueBudget budget = lightQueues.budget;
+        LightQueueBudget budget = lightQueues.budget();
         return budget != null && budget.isInFiles() && isRocketMq;
     }
 
@@ -311,7 +322,7 @@ public final class Broker {
     }
 
     /** For the messages that references name. Live deliveries need them, so they do not wait behind searches. */
-    RequestQueue referenceReads() {
+    public RequestQueue referenceReads() {
         return referenceReads;
     }
 

@@ -17,6 +17,14 @@ import org.apache.rocketmq.common.utils.CleanupPolicyUtils;
 import org.apache.rocketmq.common.utils.QueueTypeUtils;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterCalls;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AccessDenial;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -62,10 +70,38 @@ public final class BrokerAdmin {
         return connections.pulls.call(address, RequestCode.GET_MAX_OFFSET, header, null, PING_MILLIS);
     }
 
-    /** Null without a connection to the master. */
-    @Nullable
-    SocketAddress resolvedAddress(Broker broker) {
-        return connections.pulls.resolved(broker.address());
+    MasterCalls masterOf(Broker broker) {
+        return new MasterCalls() {
+            @Override
+            public String name() {
+                return broker.name();
+            }
+
+            @Override
+            public String address() {
+                return broker.address();
+            }
+
+            @Override
+            public @Nullable SocketAddress resolvedAddress() {
+                return connections.pulls.resolved(broker.address());
+            }
+
+            @Override
+            public CompletionStage<List<EpochEntry>> epochs() {
+                return BrokerAdmin.this.epochs(broker);
+            }
+
+            @Override
+            public CompletionStage<RemotingCommand> ask(int code, CommandCustomHeader header) {
+                return askPatiently(broker, code, header);
+            }
+
+            @Override
+            public String toString() {
+                return broker.toString();
+            }
+        };
     }
 
     /** Calls the master: see {@link AsyncRemotingClient#callPatiently}. Fails if the broker is too busy. */
@@ -99,7 +135,7 @@ public final class BrokerAdmin {
 
     /** The log position before which the master has deleted all messages. */
     public CompletionStage<Long> logStart(Broker broker) {
-        return runtimeInfo(broker).thenApply(figures -> broker.positionOf(BrokerProgress.logStart(figures)));
+        return runtimeInfo(broker).thenApply(figures -> broker.positionOf(RuntimeInfo.logStart(figures)));
     }
 
     /** Empty if the broker has none or does not tell it: see {@link LogEndRequest}. */
@@ -192,12 +228,12 @@ public final class BrokerAdmin {
     public record CommitLogEnds(long master, long slave) {}
 
     private static long endOf(Map<String, String> runtimeInfo) {
-        return Long.parseLong(runtimeInfo.getOrDefault(BrokerProgress.LOG_END, "-1"));
+        return Long.parseLong(runtimeInfo.getOrDefault(RuntimeInfo.LOG_END, "-1"));
     }
 
     /** Whether no client may read a topic there, by the permission of the broker or of the topic. */
     public CompletionStage<Boolean> forbidsPulls(Broker broker, String topic) {
-        CommandCustomHeader header = RequestHeaders.pull(topic, 0, PullFilter.ALL, 0, 1, 0);
+        CommandCustomHeader header = RequestHeaders.pull(topic, 0, 0, 1, 0);
         return connections
                 .callMaster(connections.pulls, broker, RequestCode.PULL_MESSAGE, header)
                 .thenApply(

@@ -10,9 +10,14 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.internal.LightQueueBudget;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
-import org.apache.rocketmq.remoting.exception.RemotingCommandException;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -26,7 +31,7 @@ import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
 public final class BrokerCalls {
 
     /** Added to the time-out of held pulls: brokers check them only every five seconds. */
-    static final long HELD_PULL_GRACE_MILLIS = 8_000;
+    public static final long HELD_PULL_GRACE_MILLIS = 8_000;
 
     final BrokerConnections connections;
     private final BrokerAdmin admin;
@@ -36,7 +41,7 @@ public final class BrokerCalls {
     private final SharedPulls sharedPulls = new SharedPulls();
     final CapabilityPoller capabilities;
     final QueueRebuildCheck rebuilds;
-    final PulledBlocks blocks;
+    private final PulledBlocks blocks;
 
     BrokerCalls(BrokerConnections connections) {
         this.connections = connections;
@@ -56,6 +61,10 @@ public final class BrokerCalls {
     /** A value for the property UNIQ_KEY. */
     public String newKey() {
         return connections.keys.next();
+    }
+
+    public PulledBlocks blocks() {
+        return blocks;
     }
 
     public BrokerAdmin admin() {
@@ -110,7 +119,7 @@ public final class BrokerCalls {
     }
 
     /** Like a held {@link #pull}, but the answer may be that to the same request of another reader. */
-    CompletionStage<PullResponse> pullTogether(
+    public CompletionStage<PullResponse> pullTogether(
             QueueAddress queue, PullFilter filter, long offset, int max, long holdMillis) {
         Broker broker = queue.broker();
         Replica server = broker.forPulls();
@@ -158,7 +167,7 @@ public final class BrokerCalls {
                 server,
                 queue.broker(),
                 RequestCode.PULL_MESSAGE,
-                RequestHeaders.pull(queue.topic(), queue.queueId(), filter, offset, max, holdMillis),
+                filter.addTo(RequestHeaders.pull(queue.topic(), queue.queueId(), offset, max, holdMillis)),
                 holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
     }
 
@@ -170,7 +179,7 @@ public final class BrokerCalls {
             case ResponseCode.PULL_OFFSET_MOVED -> PullResponse.Outcome.OFFSET_MOVED;
             default -> throw pullRefusal(queue, server, response);
         };
-        PullMessageResponseHeader header = header(response, PullMessageResponseHeader.class);
+        PullMessageResponseHeader header = AsyncRemotingClient.header(response, PullMessageResponseHeader.class);
         if (server.isMaster()) {
             Long suggested = header.getSuggestWhichBrokerId();
             if (suggested != null && suggested != MixAll.MASTER_ID) {
@@ -240,7 +249,8 @@ public final class BrokerCalls {
                     if (!AsyncRemotingClient.isSuccess(response)) { // the text is not made for each request of a fleet
                         throw AsyncRemotingClient.refusal("end offset of " + queue, response);
                     }
-                    return header(response, GetMaxOffsetResponseHeader.class).getOffset();
+                    return AsyncRemotingClient.header(response, GetMaxOffsetResponseHeader.class)
+                            .getOffset();
                 });
     }
 
@@ -290,7 +300,7 @@ public final class BrokerCalls {
 
     /** Whether a light queue takes room at the master already. RocketMQ 4.9 also counts one that was only read. */
     public CompletionStage<Boolean> takesRoom(QueueAddress queue) {
-        LightQueueBudget budget = queue.broker().lightQueues.budget;
+        LightQueueBudget budget = queue.broker().lightQueues.budget();
         return budget != null && budget.stopsReads()
                 ? queueExists(queue)
                 : endAt(queue, queue.broker().master()).thenApply(end -> end > 0);
@@ -303,7 +313,8 @@ public final class BrokerCalls {
                 .callMaster(connections.pulls, queue.broker(), RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header)
                 .thenApply(response -> {
                     AsyncRemotingClient.requireSuccess("offset by time of " + queue, response);
-                    return header(response, SearchOffsetResponseHeader.class).getOffset();
+                    return AsyncRemotingClient.header(response, SearchOffsetResponseHeader.class)
+                            .getOffset();
                 });
     }
 
@@ -335,13 +346,5 @@ public final class BrokerCalls {
                     Category.RETRY, "message at " + position + " on " + broker + ": not at slave " + server.id());
         }
         return Optional.empty();
-    }
-
-    static <T extends CommandCustomHeader> T header(RemotingCommand response, Class<T> type) {
-        try {
-            return type.cast(response.decodeCommandCustomHeader(type));
-        } catch (RemotingCommandException e) {
-            throw new GatewayException(Category.RETRY, "unreadable answer: " + e.getMessage(), e);
-        }
     }
 }

@@ -26,7 +26,7 @@ public record BrokerCapabilities(
         boolean waitsForSlave) {
 
     /** Until a broker is asked, it is assumed to meet all requirements. */
-    static final BrokerCapabilities UNKNOWN =
+    public static final BrokerCapabilities UNKNOWN =
             new BrokerCapabilities("unknown version", List.of(), true, true, false, SendSupport.UNKNOWN);
 
     /** For a master that does not depend on slaves. */
@@ -77,7 +77,7 @@ public record BrokerCapabilities(
                 .isPresent();
     }
 
-    BrokerCapabilities withoutPropertyFilter() {
+    public BrokerCapabilities withoutPropertyFilter() {
         return new BrokerCapabilities(
                 version, findings, hasLightQueues, false, indexesAfterFlush, sends, indexesAfterSlaves, waitsForSlave);
     }

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 

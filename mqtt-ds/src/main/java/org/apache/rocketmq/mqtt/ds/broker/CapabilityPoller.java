@@ -8,6 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.LightQueuePull;
@@ -39,11 +41,11 @@ final class CapabilityPoller {
 
     /** Asks a broker for its capabilities if it was started since the last request. Never fails. */
     CompletionStage<Void> afterStart(Broker broker, Map<String, String> runtimeInfo) {
-        long bootMillis = BrokerProgress.bootMillis(runtimeInfo);
+        long bootMillis = RuntimeInfo.bootMillis(runtimeInfo);
         Poll last = polls.get(broker);
         return bootMillis == (last == null ? 0 : last.bootMillis())
                 ? CompletableFuture.completedStage(null)
-                : ask(broker, new Poll(bootMillis, BrokerProgress.version(runtimeInfo), 0, 0));
+                : ask(broker, new Poll(bootMillis, RuntimeInfo.version(runtimeInfo), 0, 0));
     }
 
     void repeat(Collection<Broker> brokers) {
@@ -60,7 +62,7 @@ final class CapabilityPoller {
     /** Asks RocketMQ 4.9 whether it reads light queues: above its quota, it still accepts each send. Never fails. */
     CompletionStage<Void> checkQuota(Broker broker) {
         Poll last = polls.get(broker);
-        LightQueueBudget budget = broker.lightQueues.budget;
+        LightQueueBudget budget = broker.lightQueues.budget();
         if (last == null || budget == null || !budget.stopsReads()) {
             return CompletableFuture.completedStage(null);
         }
@@ -82,7 +84,7 @@ final class CapabilityPoller {
                 BrokerCapabilities now = BrokerCapabilities.of(facts);
                 broker.mayUseDLedger = !facts.hasConfiguration() || facts.isOn("enableDLegerCommitLog");
                 broker.isRocketMq = facts.release().isPresent();
-                broker.lightQueues.budget = LightQueueBudget.of(facts);
+                broker.lightQueues.setBudget(LightQueueBudget.of(facts));
                 broker.hasQueuesInRocksDb = now.hasLightQueues() && !facts.keepsLightQueuesInFiles();
                 logChanges(master, broker.capabilities.update(before -> now), now);
             } else {

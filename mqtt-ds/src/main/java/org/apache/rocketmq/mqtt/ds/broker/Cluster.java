@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import static org.apache.rocketmq.mqtt.ds.broker.AsyncRemotingClient.IDLE_MILLIS;
+import static org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient.IDLE_MILLIS;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +24,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.topology.ClusterChoice;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
@@ -94,9 +99,10 @@ public final class Cluster implements AutoCloseable {
         this.nameServers = List.copyOf(nameServers);
         this.scheduler = scheduler;
         sends = new AsyncRemotingClient(
-                host, network, nameServers, access, loops, IDLE_MILLIS, this::sendConnectionClosed);
-        pulls = new AsyncRemotingClient(host, network, nameServers, access, loops, IDLE_MILLIS, this::connectionClosed);
-        names = new AsyncRemotingClient(host, network, nameServers, access, address -> {});
+                host, network, nameServers, access.credentials(), loops, IDLE_MILLIS, this::sendConnectionClosed);
+        pulls = new AsyncRemotingClient(
+                host, network, nameServers, access.credentials(), loops, IDLE_MILLIS, this::connectionClosed);
+        names = new AsyncRemotingClient(host, network, nameServers, access.credentials(), address -> {});
         nameServer = new NameServerCalls(names);
         unavailable = new UnavailableBrokers(scheduler, this::probe, meters);
         calls = new BrokerCalls(new BrokerConnections(sends, pulls, this::ask, unavailable, meters));

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.Credentials;
 
 /** How to connect to a RocketMQ cluster: the only one if the name is empty, unsigned if the access key is empty. */
 public record ClusterAccess(String cluster, String accessKey, String secretKey, Tls tls) {
@@ -20,6 +21,10 @@ public record ClusterAccess(String cluster, String accessKey, String secretKey, 
                 throw new IllegalArgumentException("RocketMQ TLS: files are named, but it is off (expected: on)");
             }
         }
+    }
+
+    public Credentials credentials() {
+        return new Credentials(accessKey, secretKey, tls.isOn, tls.trust, tls.certificate, tls.key);
     }
 
     @Override

@@ -10,7 +10,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.ds.broker.MasterChange.Result;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterChange;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterChange.Result;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.remoting.protocol.EpochEntry;
 import org.apache.rocketmq.remoting.protocol.body.HARuntimeInfo;
 import org.jspecify.annotations.Nullable;
@@ -129,12 +135,12 @@ final class CommitLogCheck {
     }
 
     private CompletionStage<Verdict> askRuntimeInfo(@Nullable Map<String, String> settings) {
-        long askedMillis = calls.host().millis();
+
         return calls.admin().runtimeInfo(broker).thenCompose(info -> {
-            if (BrokerProgress.logEnd(info) < 0) {
-                throw new GatewayException(Category.FATAL, broker + " does not report " + BrokerProgress.LOG_END);
+            if (RuntimeInfo.logEnd(info) < 0) {
+                throw new GatewayException(Category.FATAL, broker + " does not report " + RuntimeInfo.LOG_END);
             }
-            return findChange(settings, info, askedMillis)
+            return findChange(settings, info)
                     .thenCompose(change -> afterStart(info).thenComposeAsync(isUsable -> handle(change, info), owner));
         });
     }
@@ -145,14 +151,18 @@ final class CommitLogCheck {
                 .afterStart(broker, info)
                 .thenCompose(asked -> isOutdated()
                         ? CompletableFuture.completedStage(null)
-                        : calls.rebuilds.require(broker, BrokerProgress.bootMillis(info)));
+                        : calls.rebuilds.require(broker, RuntimeInfo.bootMillis(info)));
     }
 
-    private CompletionStage<Result> findChange(
-            @Nullable Map<String, String> settings, Map<String, String> info, long askedMillis) {
-        long bootMillis = BrokerProgress.bootMillis(info);
+    private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
+        long bootMillis = RuntimeInfo.bootMillis(info);
         boolean isMarkComplete = broker.progress() != null || store.isLastMark(broker.name(), known.mark());
-        MasterChange change = new MasterChange(calls.admin(), nameServer, broker, known, isMarkComplete, askedMillis);
+        MasterChange change = new MasterChange(
+                calls.admin().masterOf(broker),
+                nameServer,
+                known,
+                isMarkComplete,
+                calls.host().millis());
         if (bootMillis == 0) {
             return CompletableFuture.completedStage(new Result(MasterTerm.UNKNOWN, OptionalLong.empty()));
         }
@@ -162,7 +172,7 @@ final class CommitLogCheck {
         if (!known.term().isKnown()) {
             return calls.admin().settingsOfMaster(broker).thenCompose(found -> change.find(found, info));
         }
-        if (bootMillis != known.term().bootMillis() || !reachesMark(BrokerProgress.logEnd(info))) {
+        if (bootMillis != known.term().bootMillis() || !reachesMark(RuntimeInfo.logEnd(info))) {
             broker.wasAway(); // makes this check outdated; the next one asks for the role
         }
         return CompletableFuture.completedStage(new Result(known.term(), OptionalLong.empty()));
@@ -172,7 +182,7 @@ final class CommitLogCheck {
         if (isOutdated()) {
             return CompletableFuture.completedStage(Verdict.OUTDATED);
         }
-        long end = BrokerProgress.logEnd(info);
+        long end = RuntimeInfo.logEnd(info);
         CommitLogState next = stateToStore(change, end);
         if (next == null && change.term().equals(known.term())) {
             accept(change.term(), end, info);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
-import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.ABSENT;
-import static org.apache.rocketmq.mqtt.ds.broker.CommitLogBookmarks.PREFIX;
+import static org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks.ABSENT;
+import static org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks.PREFIX;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +16,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,12 +8,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
-import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks brokers whether the messages of this gateway reach their consume queues: see {@link IndexLag}. A check costs one
+ * Asks brokers whether the messages of this gateway reach their consume queues: see {@code IndexLag}. A check costs one
  * request for the end of a queue, and none if nothing was stored. The owner of the log checks has the state.
  */
 final class IndexWatch {
@@ -97,17 +98,17 @@ final class IndexWatch {
     private void awaitEarlierMessages(Broker broker) {
         BrokerProgress first = broker.progress();
         if (first != null && seen.add(broker) && first.dispatchedTo() < first.end()) {
-            broker.index.stored(new Target(broker.counted(first.end() - 1), null, -1, first.askedAtNanos()));
+            broker.index.stored(new Target(broker.counted(first.end() - 1), first.askedAtNanos()));
         }
     }
 
     private CompletionStage<Void> askQueueEnd(Broker broker, Target target) {
-        QueueAddress queue = target.queue();
-        if (queue == null) {
+        String itsTopic = target.topic();
+        if (itsTopic == null) {
             return CompletableFuture.completedStage(null);
         }
         long askedAtNanos = broker.host().nanos();
-        return calls.maxOffset(queue)
+        return calls.maxOffset(new QueueAddress(broker, itsTopic, target.queueId()))
                 .handleAsync(
                         (end, fault) -> {
                             if (fault == null) {

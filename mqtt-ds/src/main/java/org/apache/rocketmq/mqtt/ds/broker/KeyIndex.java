@@ -10,6 +10,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
@@ -74,7 +78,7 @@ public final class KeyIndex {
                         samples.remove(broker, sample);
                         return 0L;
                     }
-                    return BrokerCalls.header(response, QueryMessageResponseHeader.class)
+                    return AsyncRemotingClient.header(response, QueryMessageResponseHeader.class)
                             .getIndexLastUpdatePhyoffset();
                 });
     }
@@ -107,7 +111,7 @@ public final class KeyIndex {
                 });
     }
 
-    static QueryMessageRequestHeader query(String topic, String key) {
+    public static QueryMessageRequestHeader query(String topic, String key) {
         QueryMessageRequestHeader header = new QueryMessageRequestHeader();
         header.setTopic(topic);
         header.setKey(key);

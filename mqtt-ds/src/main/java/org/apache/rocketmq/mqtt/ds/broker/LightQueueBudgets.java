@@ -19,6 +19,9 @@ import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
+import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueUse;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
@@ -99,7 +102,7 @@ final class LightQueueBudgets {
     }
 
     private boolean needsCensus(Broker broker) {
-        LightQueueBudget budget = broker.lightQueues.budget;
+        LightQueueBudget budget = broker.lightQueues.budget();
         return isLimited(broker) && (budget == null || !budget.tellsCount());
     }
 
@@ -159,7 +162,7 @@ final class LightQueueBudgets {
 
     /** The census at which the budget is used up. The stored one applies until the broker has answered. */
     private long capacityOf(Broker broker) {
-        LightQueueBudget budget = broker.lightQueues.budget;
+        LightQueueBudget budget = broker.lightQueues.budget();
         if (budget == null) {
             return Objects.requireNonNullElse(census.storedCapacity(broker.name()), (long) maxInFiles);
         }
@@ -174,7 +177,7 @@ final class LightQueueBudgets {
     }
 
     private long budgetOf(Broker broker) {
-        LightQueueBudget budget = broker.lightQueues.budget;
+        LightQueueBudget budget = broker.lightQueues.budget();
         return budget == null ? maxInFiles : budget.queues(maxInFiles);
     }
 
@@ -190,7 +193,7 @@ final class LightQueueBudgets {
 
     /** The text has no count, so that it is the same on all gateways. */
     Optional<BrokerProblem> problemOf(Broker broker) {
-        LightQueueBudget budget = broker.lightQueues.budget;
+        LightQueueBudget budget = broker.lightQueues.budget();
         if (budget == null || !isLimited(broker)) {
             return Optional.empty();
         }
@@ -212,7 +215,7 @@ final class LightQueueBudgets {
     }
 
     private boolean hasLostItsLimit(Broker broker) {
-        return broker.lightQueues.budget != null
+        return broker.lightQueues.budget() != null
                 && capacityOf(broker) == UNLIMITED
                 && !Long.valueOf(UNLIMITED).equals(census.storedCapacity(broker.name()));
     }
@@ -251,7 +254,7 @@ final class LightQueueBudgets {
     private Map<String, Long> capacities() {
         Map<String, Long> capacities = new HashMap<>();
         for (Broker broker : brokers.all()) {
-            if (broker.lightQueues.budget != null) {
+            if (broker.lightQueues.budget() != null) {
                 capacities.put(broker.name(), capacityOf(broker));
             }
         }
@@ -281,7 +284,7 @@ final class LightQueueBudgets {
 
     private CompletionStage<Void> askForCount(Broker broker, long own, long shared, boolean isSettled) {
         LightQueueUse use = broker.lightQueues;
-        LightQueueBudget budget = use.budget;
+        LightQueueBudget budget = use.budget();
         if (budget == null || !budget.tellsCount() || !broker.answers() || !isLimited(broker)) {
             return CompletableFuture.completedStage(null);
         }

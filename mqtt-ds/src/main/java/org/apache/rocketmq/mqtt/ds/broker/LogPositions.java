@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.List;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
 import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;

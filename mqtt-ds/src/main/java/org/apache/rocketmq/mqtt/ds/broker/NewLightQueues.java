@@ -17,7 +17,8 @@ import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.ds.broker.IndexLag.Target;
+import org.apache.rocketmq.mqtt.ds.broker.queue.DistinctNames;
+import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,7 +168,7 @@ final class NewLightQueues {
 
     private void doubt(Waiting newest, long waitedNanos) {
         if (waitedNanos > DOUBT_NANOS && newest.position() >= 0) {
-            broker.index.stored(new Target(newest.position(), null, -1, newest.sinceNanos()));
+            broker.index.stored(new Target(newest.position(), newest.sinceNanos()));
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogBookmarks;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess;
 import org.apache.rocketmq.mqtt.ds.internal.TopicAccess.Others;
 import org.slf4j.Logger;

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import org.apache.rocketmq.common.filter.ExpressionType;
+import org.apache.rocketmq.remoting.protocol.header.PullMessageRequestHeader;
 
 /** Selects the messages that a broker returns for a pull. */
 public record PullFilter(String expression, String type) {
@@ -11,6 +12,13 @@ public record PullFilter(String expression, String type) {
     /** A SQL92 expression on user properties. Brokers support it with {@code enablePropertyFilter=true}. */
     public static PullFilter sql(String expression) {
         return new PullFilter(expression, ExpressionType.SQL92);
+    }
+
+    /** Adds this filter to a request. */
+    public PullMessageRequestHeader addTo(PullMessageRequestHeader header) {
+        header.setSubscription(expression);
+        header.setExpressionType(type);
+        return header;
     }
 
     public boolean isSql() {

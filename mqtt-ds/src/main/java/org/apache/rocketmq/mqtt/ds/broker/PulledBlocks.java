@@ -10,16 +10,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 
 /**
  * The latest pulls for references, each of a <i>block</i> of {@value #SIZE} offsets of a consume queue. A burst mixes the
  * messages of many sessions, and those that return together would each pull the same ones. Thread-safe.
  */
-final class PulledBlocks {
+public final class PulledBlocks {
 
     /** Brokers return at most so many messages at once. */
-    static final int SIZE = 32;
+    public static final int SIZE = 32;
 
     /** Sessions read at different speeds. */
     private static final long MOST_BYTES =
@@ -40,15 +41,15 @@ final class PulledBlocks {
     }
 
     /** @param first a multiple of {@link #SIZE} */
-    record Block(QueueAddress queue, long logGeneration, long first) {
+    public record Block(QueueAddress queue, long logGeneration, long first) {
 
-        static Block around(QueueAddress queue, long offset) {
+        public static Block around(QueueAddress queue, long offset) {
             return new Block(queue, queue.broker().logGeneration(), offset - offset % SIZE);
         }
     }
 
     /** The messages of a block, from memory or from one pull for all callers. Only a complete block is kept. */
-    CompletionStage<EncodedMessages> get(Block block, Supplier<CompletionStage<EncodedMessages>> pull) {
+    public CompletionStage<EncodedMessages> get(Block block, Supplier<CompletionStage<EncodedMessages>> pull) {
         EncodedMessages known = pulled.getIfPresent(block);
         if (known != null) {
             return CompletableFuture.completedStage(known);

@@ -12,6 +12,8 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
@@ -111,7 +113,7 @@ final class QueueRebuildCheck {
                 .call(
                         broker.address(),
                         RequestCode.PULL_MESSAGE,
-                        RequestHeaders.pull(QUEUE, 0, PullFilter.ALL, run.readFrom, MOST_READ, HOLD_MILLIS),
+                        RequestHeaders.pull(QUEUE, 0, run.readFrom, MOST_READ, HOLD_MILLIS),
                         null,
                         HOLD_MILLIS + BrokerCalls.HELD_PULL_GRACE_MILLIS)
                 .thenApply(response -> switch (response.getCode()) {

@@ -3,6 +3,8 @@ package org.apache.rocketmq.mqtt.ds.broker;
 
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.remoting.protocol.RequestCode;
 
 /** Requests that pass an answer to a producer which waits in RocketMQ's {@code request()}. */

@@ -16,6 +16,11 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
+import org.apache.rocketmq.mqtt.ds.broker.queue.OwnOffsets;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.remoting.CommandCustomHeader;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
@@ -80,7 +85,7 @@ public final class SendCalls {
     }
 
     /** Notes the messages that are stored in a queue from now on, for as long as a caller keeps the result. */
-    OwnOffsets ownOffsetsIn(QueueAddress queue) {
+    public OwnOffsets ownOffsetsIn(QueueAddress queue) {
         OwnOffsets own = ownOffsets.computeIfAbsent(queue, first -> new OwnOffsets());
         own.clear(); // those of a former reader stay until the garbage collector finds them
         return own;
@@ -202,7 +207,8 @@ public final class SendCalls {
         SendResponse last = responses.get(count - 1);
         if (last.position() != UNKNOWN_POSITION && last.queueOffset() >= 0) {
             long now = connections.host.nanos();
-            broker.index.stored(new IndexLag.Target(last.position(), queue, last.queueOffset(), now));
+            broker.index.stored(
+                    new IndexLag.Target(last.position(), queue.topic(), queue.queueId(), last.queueOffset(), now));
             OwnOffsets own = ownOffsets.get(queue);
             // Only reading shows that the log of such a broker has grown.
             if (own != null
@@ -231,7 +237,7 @@ public final class SendCalls {
     }
 
     /** An offset message id consists of the broker's address and, in 16 hex digits, the commit-log offset. */
-    static long commitLogOffsetOf(String offsetMessageId) {
+    public static long commitLogOffsetOf(String offsetMessageId) {
         int end = offsetMessageId.length();
         return Long.parseUnsignedLong(offsetMessageId, end - 16, end, 16);
     }

@@ -2,6 +2,9 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.health.Symptoms;
+import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.jspecify.annotations.Nullable;
 
 /** Decides from the responses to sends whether a broker is left out. Thread-safe. */
@@ -24,7 +27,7 @@ final class SendMonitor {
     /** Why a response speaks against its broker; null if it does not. */
     @Nullable
     Failure failureOf(SendResult result, @Nullable String remark) {
-        return needsSlave && lacksSlave(result) ? Failure.NO_SLAVE : Failure.of(result, remark);
+        return needsSlave && lacksSlave(result) ? Failure.NO_SLAVE : failureIn(result, remark);
     }
 
     void answered(Broker broker, SendResult result, @Nullable String remark, long sentNanos, long nowNanos) {
@@ -46,6 +49,25 @@ final class SendMonitor {
             symptoms.lateSends().addOrEnd(nowNanos - sentNanos > LATE_NANOS && !lacksSlave(result), nowNanos);
             unavailable.stored(broker);
         }
+    }
+
+    /** Null if the response says nothing against the broker: it has stored the message, or refuses only this one. */
+    static @Nullable Failure failureIn(SendResult result, @Nullable String remark) {
+        if (result != SendResult.CLOSED && result != SendResult.BUSY && result != SendResult.FAILED) {
+            return null;
+        }
+        String text = remark == null ? "" : remark;
+        if (result == SendResult.BUSY || text.startsWith(SendResult.PAGE_CACHE_BUSY)) {
+            return new Failure(Cause.SLOW, true, "");
+        }
+        if (text.startsWith(SendResult.TOO_FEW_REPLICAS)) {
+            return Failure.NO_SLAVE;
+        }
+        if (text.startsWith(SendResult.NOT_WRITABLE)) {
+            return new Failure(Cause.READ_ONLY, true, "");
+        }
+
+        return Failure.refusal(text);
     }
 
     private static boolean lacksSlave(SendResult result) {

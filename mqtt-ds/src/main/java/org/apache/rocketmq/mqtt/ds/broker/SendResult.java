@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AccessDenial;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.jspecify.annotations.Nullable;
 
@@ -78,13 +79,13 @@ public enum SendResult {
     }
 
     /** With DLedger, a broker writes a message first, and misses its replicas afterwards. Others refuse it at once. */
-    static SendResult of(int code, @Nullable String remark, boolean mayUseDLedger) {
+    public static SendResult of(int code, @Nullable String remark, boolean mayUseDLedger) {
         SendResult result = of(code, remark);
         return result == FAILED && !mayUseDLedger && TOO_FEW_REPLICAS.equals(remark) ? CLOSED : result;
     }
 
     /** @param remark text of the response: brokers use the same code in several cases */
-    static SendResult of(int code, @Nullable String remark) {
+    public static SendResult of(int code, @Nullable String remark) {
         String text = remark == null ? "" : remark;
         return switch (code) {
             case ResponseCode.SUCCESS -> STORED;

@@ -18,6 +18,8 @@ import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin.TopicType;
+import org.apache.rocketmq.mqtt.ds.broker.topology.ClusterChoice;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
 import org.apache.rocketmq.remoting.protocol.route.BrokerData;
 import org.apache.rocketmq.remoting.protocol.route.QueueData;

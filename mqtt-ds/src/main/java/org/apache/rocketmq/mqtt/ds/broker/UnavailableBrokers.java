@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -19,9 +19,9 @@ import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.jspecify.annotations.Nullable;
 

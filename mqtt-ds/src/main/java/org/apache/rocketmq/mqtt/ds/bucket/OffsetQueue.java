@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.ds.bucket;
 
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 
 /** Messages of one broker in the order of its commit log, numbered from 0 without gaps. No method blocks. */
 interface OffsetQueue {

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
-import org.apache.rocketmq.mqtt.ds.broker.ClusterInspection;
+import org.apache.rocketmq.mqtt.ds.broker.trial.ClusterInspection;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
 import org.apache.rocketmq.mqtt.ds.check.Report.Row;
 import org.apache.rocketmq.mqtt.ds.internal.Network;

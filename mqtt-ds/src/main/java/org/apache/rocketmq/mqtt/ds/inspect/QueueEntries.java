@@ -15,7 +15,7 @@ import org.apache.rocketmq.mqtt.common.model.QueueName;
 import org.apache.rocketmq.mqtt.common.port.StoredQueues.Entry;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
-import org.apache.rocketmq.mqtt.ds.broker.ReferencedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ReferencedMessages;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.BrokerVersion;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;

@@ -22,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.LogPositions;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.apache.rocketmq.mqtt.ds.read.QueueReader.ReadResult;
 import org.apache.rocketmq.mqtt.ds.read.QueueWindow.Start;

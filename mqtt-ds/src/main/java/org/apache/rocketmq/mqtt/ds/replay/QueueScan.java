@@ -14,8 +14,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.broker.ReadSource;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one consume queue forwards, for a {@link MergedScan}. One read at a time. */

@@ -16,7 +16,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;

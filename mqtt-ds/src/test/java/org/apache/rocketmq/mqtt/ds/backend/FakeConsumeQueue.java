@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
-import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 
 /** A consume queue in memory. A pull that finds nothing is held until the test answers it; one thread. */

@@ -16,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 

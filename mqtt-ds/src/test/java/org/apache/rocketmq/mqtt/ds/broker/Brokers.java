@@ -4,10 +4,15 @@ package org.apache.rocketmq.mqtt.ds.broker;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.health.Outage;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Brokers {
     /** Never closed. A static field, since RocketMQ's client reports a leak if it is garbage collected. */
     private static final AsyncRemotingClient NOT_CONNECTED = new AsyncRemotingClient(
-            Host.system(), Network.system(), List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
+            Host.system(), Network.system(), List.of("127.0.0.1:1"), TestSettings.OPEN.credentials(), address -> {});
 
     private Brokers() {}
 
@@ -76,6 +81,10 @@ public final class Brokers {
         broker.listed(Map.of(), false);
     }
 
+    public static void changeCapabilities(Broker broker, UnaryOperator<BrokerCapabilities> change) {
+        broker.capabilities.update(change);
+    }
+
     public static void loseSends(Broker broker) {
         broker.interruptedSends().connectionEnded();
     }
@@ -99,7 +108,11 @@ public final class Brokers {
     /** Reads the ends of commit logs from servers. */
     public static final class Ends implements AutoCloseable {
         private final AsyncRemotingClient client = new AsyncRemotingClient(
-                Host.system(), Network.system(), List.of("127.0.0.1:1"), TestSettings.OPEN, address -> {});
+                Host.system(),
+                Network.system(),
+                List.of("127.0.0.1:1"),
+                TestSettings.OPEN.credentials(),
+                address -> {});
         private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
                 client, client, broker -> CompletableFuture.completedStage(null), unavailable(), new CountingMeters()));
 

@@ -14,6 +14,8 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.log.CommitLogState;
+import org.apache.rocketmq.mqtt.ds.broker.log.MasterTerm;
 import org.junit.jupiter.api.Test;
 
 final class CommitLogStateStoreTest {

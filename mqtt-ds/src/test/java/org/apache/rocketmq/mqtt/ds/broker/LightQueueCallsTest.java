@@ -19,6 +19,10 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.topology.Replica;
+import org.apache.rocketmq.mqtt.ds.broker.trial.TrialCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.BucketUse;
 import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
 import org.apache.rocketmq.mqtt.ds.capability.SendSupport;
@@ -44,7 +48,7 @@ final class LightQueueCallsTest {
     private final ScriptedServer master = new ScriptedServer();
     private final ScriptedServer slave = new ScriptedServer();
     private final AsyncRemotingClient client = new AsyncRemotingClient(
-            Host.system(), Network.system(), List.of(master.address()), TestSettings.OPEN, address -> {});
+            Host.system(), Network.system(), List.of(master.address()), TestSettings.OPEN.credentials(), address -> {});
     private final BrokerCalls calls = new BrokerCalls(new BrokerConnections(
             client,
             client,

@@ -25,6 +25,8 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.ds.TestSettings;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
+import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
+import org.apache.rocketmq.mqtt.ds.broker.queue.LightQueueCensus;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
@@ -156,7 +158,7 @@ final class LightQueueWatchTest {
             return storedEstimate() > 25_000;
         });
 
-        broker(cluster).lightQueues.budget = null;
+        broker(cluster).lightQueues.setBudget(null);
         await().until(() -> {
             done(cluster.refresh());
             return cluster.lightQueueRoom() == LightQueueRoom.AMPLE;
@@ -215,9 +217,7 @@ final class LightQueueWatchTest {
         server.answers(
                 RequestCode.PULL_MESSAGE,
                 request -> ScriptedServer.code(ResponseCode.SYSTEM_ERROR, "store getMessage return null"));
-        broker(cluster)
-                .index
-                .stored(new IndexLag.Target(0, new QueueAddress(broker(cluster), TOPIC, 0), 0, System.nanoTime()));
+        broker(cluster).index.stored(new IndexLag.Target(0, TOPIC, 0, 0, System.nanoTime()));
 
         await().until(() -> !cluster.delivers());
         assertThat(problem(cluster)).contains(Cause.LIGHT_QUEUE_QUOTA);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.ds.broker.PulledBlocks.Block;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
 import org.junit.jupiter.api.Test;
 
 final class PulledBlocksTest {

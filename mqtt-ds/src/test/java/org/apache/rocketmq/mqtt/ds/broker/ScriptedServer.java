@@ -106,7 +106,7 @@ public final class ScriptedServer implements AutoCloseable {
     }
 
     /** The number of connections that sent a request. */
-    int connections() {
+    public int connections() {
         return connections.size();
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem.Cause;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
@@ -96,7 +97,7 @@ final class SendResultTest {
             2  | [PC_SYNCHRONIZED]broker busy, start flow control for a while  | SLOW
             """)
     void namesTheCauseOfARefusal(int code, String remark, Cause cause) {
-        assertThat(Failure.of(SendResult.of(code, remark), remark))
+        assertThat(SendMonitor.failureIn(SendResult.of(code, remark), remark))
                 .isNotNull()
                 .extracting(Failure::cause)
                 .isEqualTo(cause);

@@ -23,7 +23,7 @@ final class TriedRequestsTest {
     void theCheckHasEachKindOfRequestOfTheGateway() throws IOException {
         Set<String> tried = new TreeSet<>();
         Set<String> used = new TreeSet<>();
-        try (Stream<Path> files = Files.list(Path.of("src/main/java/org/apache/rocketmq/mqtt/ds/broker"))) {
+        try (Stream<Path> files = Files.walk(Path.of("src/main/java/org/apache/rocketmq/mqtt/ds/broker"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Set<String> codes = OF_CHECK.contains(file.getFileName().toString()) ? tried : used;
                 CODE.matcher(Files.readString(file)).results().forEach(found -> codes.add(found.group()));

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.DelayedTasks;
 import org.apache.rocketmq.mqtt.ds.broker.Brokers;
-import org.apache.rocketmq.mqtt.ds.broker.ConsumeQueue;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
 import org.apache.rocketmq.mqtt.ds.broker.PullResponse.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
-import org.apache.rocketmq.mqtt.ds.broker.QueueOffsetSearch.Found;
+import org.apache.rocketmq.mqtt.ds.broker.pull.ConsumeQueue;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
 import org.junit.jupiter.api.Test;
 
 final class NoticeQueueReaderTest {

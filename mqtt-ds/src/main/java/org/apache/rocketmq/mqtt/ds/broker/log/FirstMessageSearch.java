@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.log;
+
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.rocketmq.common.MixAll;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.EncodedMessages;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RequestHeaders;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts.Server;
+import org.apache.rocketmq.remoting.CommandCustomHeader;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RemotingSerializable;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.remoting.protocol.admin.TopicOffset;
+import org.apache.rocketmq.remoting.protocol.admin.TopicStatsTable;
+import org.apache.rocketmq.remoting.protocol.header.SearchOffsetRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.SearchOffsetResponseHeader;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the first message in a commit log that the present master has stored itself: since its start, and with its address, which the copies from a former master lack. Brokers search by time only within a queue, so
+ * this asks for each topic, and for each queue with such messages. One request runs at a time and owns the state.
+ */
+final class FirstMessageSearch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FirstMessageSearch.class);
+
+    private final MasterCalls broker;
+    private final long sinceMillis;
+    private final @Nullable SocketAddress storeHost;
+    private final Deque<Supplier<CompletionStage<Void>>> steps = new ArrayDeque<>();
+    private final CompletableFuture<Long> result = new CompletableFuture<>();
+    private long first;
+
+    /**
+     * @param sinceMillis by the broker's clock
+     * @param storeHost null for any
+     * @param end of the log; the result if there is no such message
+     */
+    FirstMessageSearch(MasterCalls broker, long sinceMillis, @Nullable SocketAddress storeHost, long end) {
+        this.storeHost = storeHost;
+
+        this.broker = broker;
+        this.sinceMillis = sinceMillis;
+        this.first = end;
+    }
+
+    /** The commit-log offset of the message. Fails with RETRY while the name server may lack the broker's topics. */
+    CompletionStage<Long> run(NameServerCalls nameServer) {
+        return nameServer
+                .members()
+                .thenCompose(members -> {
+                    Server master = members.all().stream()
+                            .filter(server -> server.isMaster()
+                                    && server.broker().equals(broker.name())
+                                    && server.address().equals(broker.address()))
+                            .findFirst()
+                            .orElseThrow(() -> new GatewayException(
+                                    Category.RETRY, broker + " has not registered its topics yet"));
+                    return nameServer.topics(members, master.cluster());
+                })
+                .exceptionally(
+                        fault -> { // without a cause, so that it does not count as a failure of the broker
+                            throw new GatewayException(
+                                    Category.RETRY, "the topics are not known: " + GatewayException.plainText(fault));
+                        })
+                .thenCompose(topics -> {
+                    topics.stream()
+                            .filter(FirstMessageSearch::mayHaveMqttMessages)
+                            .forEach(topic -> steps.add(() -> searchTopic(topic)));
+                    nextStep();
+                    return result;
+                });
+    }
+
+    private static boolean mayHaveMqttMessages(String topic) {
+        return !topic.startsWith(MixAll.RETRY_GROUP_TOPIC_PREFIX) && !topic.startsWith(MixAll.DLQ_GROUP_TOPIC_PREFIX);
+    }
+
+    private void nextStep() {
+        while (!steps.isEmpty()) {
+            CompletableFuture<Void> step = steps.pop().get().toCompletableFuture();
+            if (!step.isDone() || step.isCompletedExceptionally()) {
+                CompletionStage<Void> unused = step.thenRun(this::nextStep).exceptionally(fault -> {
+                    result.completeExceptionally(fault);
+                    return null;
+                });
+                return;
+            }
+        }
+        result.complete(first);
+    }
+
+    private CompletionStage<Void> searchTopic(String topic) {
+        return ask(topic, RequestCode.GET_TOPIC_STATS_INFO, RequestHeaders.topicStats(topic), response -> {
+            RemotingSerializable.decode(response.getBody(), TopicStatsTable.class)
+                    .getOffsetTable()
+                    .forEach((queue, offsets) -> {
+                        if (offsets.getLastUpdateTimestamp() >= sinceMillis) {
+                            steps.push(() -> searchQueue(topic, queue.getQueueId(), offsets));
+                        }
+                    });
+            return CompletableFuture.completedStage(null);
+        });
+    }
+
+    private CompletionStage<Void> searchQueue(String topic, int queueId, TopicOffset offsets) {
+        SearchOffsetRequestHeader header = new SearchOffsetRequestHeader();
+        header.setTopic(topic);
+        header.setQueueId(queueId);
+        header.setTimestamp(sinceMillis);
+        return ask(topic, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header, response -> {
+            long near = AsyncRemotingClient.header(response, SearchOffsetResponseHeader.class)
+                    .getOffset();
+            long from = Math.max(near, offsets.getMinOffset());
+            return bisect(topic, queueId, from, offsets.getMaxOffset(), 0);
+        });
+    }
+
+    /** The first own message of the queue is in this range of offsets, unless it was found already. */
+    private CompletionStage<Void> bisect(String topic, int queueId, long from, long to, int reads) {
+        if (from >= to) {
+            return CompletableFuture.completedStage(null);
+        }
+        long offset = switch (reads) {
+            case 0, 1 -> from; // after a restart; some versions return the offset before the time
+            case 2 -> to - 1; // most queues of a promoted slave have none
+            default -> from + (to - from) / 2;
+        };
+        CommandCustomHeader header = RequestHeaders.pull(topic, queueId, offset, 1, 0);
+        return ask(topic, RequestCode.PULL_MESSAGE, header, response -> {
+            List<MessageExt> messages = EncodedMessages.in(response.getBody());
+            if (messages.isEmpty() || !isOwn(messages.get(0))) {
+                return bisect(topic, queueId, offset + 1, to, reads + 1);
+            }
+            first = Math.min(first, messages.get(0).getCommitLogOffset());
+            return bisect(topic, queueId, from, offset, reads + 1);
+        });
+    }
+
+    private boolean isOwn(MessageExt message) {
+        return message.getStoreTimestamp() >= sinceMillis
+                && (storeHost == null || storeHost.equals(message.getStoreHost()));
+    }
+
+    /** Skips a topic that this broker lacks, or that the gateway cannot read: it delivers no message of it. */
+    private CompletionStage<Void> ask(
+            String topic, int code, CommandCustomHeader header, Function<RemotingCommand, CompletionStage<Void>> use) {
+        return broker.ask(code, header).thenCompose(response -> {
+            if (AsyncRemotingClient.isSuccess(response)) {
+                return use.apply(response);
+            }
+            if (response.getCode() != ResponseCode.TOPIC_NOT_EXIST) {
+                LOG.info(
+                        "broker={} topic={} is not searched for the first message of the new master: code {}, {}",
+                        broker,
+                        topic,
+                        response.getCode(),
+                        response.getRemark());
+            }
+            return CompletableFuture.completedStage(null);
+        });
+    }
+}

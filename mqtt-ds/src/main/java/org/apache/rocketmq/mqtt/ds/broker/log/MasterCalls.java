@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.log;
+
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.remoting.CommandCustomHeader;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.jspecify.annotations.Nullable;
+
+/** The requests to a master that a comparison of its log needs. They wait for a slow one. */
+public interface MasterCalls {
+    /** Of the broker. */
+    String name();
+
+    String address();
+
+    /** Null without a connection. */
+    @Nullable
+    SocketAddress resolvedAddress();
+
+    CompletionStage<List<EpochEntry>> epochs();
+
+    CompletionStage<RemotingCommand> ask(int code, CommandCustomHeader header);
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.log;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.RuntimeInfo;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
+import org.apache.rocketmq.remoting.protocol.EpochEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the master of a broker with the one that reported the mark, and finds the offset from which on their logs
+ * may differ. The end of the log does not show that: other producers may have written beyond the mark. See ADR 003.
+ *
+ * @param known the state before the master was asked
+ * @param isMarkComplete false if sessions may have read beyond the mark, because a gateway crashed before it stored it
+ * @param nowMillis when the runtime info had arrived, by the gateway's clock
+ */
+public record MasterChange(
+        MasterCalls broker, NameServerCalls nameServer, CommitLogState known, boolean isMarkComplete, long nowMillis) {
+
+    /** @param newFrom the offset at which a log generation starts; empty if the new master has all known messages */
+    public record Result(MasterTerm term, OptionalLong newFrom) {}
+
+    public CompletionStage<Result> find(Map<String, String> settings, Map<String, String> runtimeInfo) {
+        CompletionStage<List<EpochEntry>> epochs =
+                isOn(settings, "enableControllerMode") ? broker.epochs() : CompletableFuture.completedStage(List.of());
+        return epochs.thenCompose(all -> {
+            MasterTerm term = new MasterTerm(RuntimeInfo.bootMillis(runtimeInfo), MasterTerm.latestEpoch(all));
+            return newFrom(term, all, settings, runtimeInfo).thenApply(offset -> new Result(term, offset));
+        });
+    }
+
+    private CompletionStage<OptionalLong> newFrom(
+            MasterTerm term, List<EpochEntry> epochs, Map<String, String> settings, Map<String, String> runtimeInfo) {
+        MasterTerm before = known.term();
+        if (before.epoch() > 0 && term.epoch() > before.epoch()) {
+            List<Long> starts = epochs.stream()
+                    .filter(entry -> entry.getEpoch() > before.epoch())
+                    .map(EpochEntry::getStartOffset)
+                    .toList();
+            // A process that was a slave in between also has the epoch of the other master.
+            boolean wasElectedAgain = starts.size() == 1 && term.bootMillis() == before.bootMillis();
+            return CompletableFuture.completedStage(
+                    wasElectedAgain ? OptionalLong.empty() : ifCut(Collections.min(starts)));
+        }
+        if (!before.isKnown() || term.bootMillis() == before.bootMillis()) {
+            return CompletableFuture.completedStage(OptionalLong.empty());
+        }
+        boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
+        boolean ranAtMark = RuntimeInfo.uptimeMillis(runtimeInfo, nowMillis) > nowMillis - known.markedMillis();
+        if (ranAtMark && term.epoch() > 0 && term.epoch() < before.epoch()) {
+            throw new GatewayException(
+                    Category.RETRY, broker + " is in epoch " + term.epoch() + " (expected: " + before.epoch() + ")");
+        }
+        if (ranAtMark && usesDLedger) { // only a follower with all committed messages is elected
+            return CompletableFuture.completedStage(OptionalLong.empty());
+        }
+        // A process counts the bytes that it has stored or copied, but with DLedger not the headers of the entries.
+        long storedBytes = usesDLedger ? -1 : RuntimeInfo.storedBytes(runtimeInfo);
+        long end = RuntimeInfo.logEnd(runtimeInfo);
+        boolean isCounted = storedBytes >= 0 && !ranAtMark;
+        if (isCounted) {
+            OptionalLong estimate = ifCut(Math.max(0, end - storedBytes));
+            if (estimate.isEmpty() || storedBytes == 0) {
+                return CompletableFuture.completedStage(estimate); // saves the search after most starts
+            }
+        }
+        long indexedTo = usesDLedger ? end : end - RuntimeInfo.notIndexedBytes(runtimeInfo);
+        return new FirstMessageSearch(broker, term.bootMillis(), storeHost(settings, ranAtMark), end)
+                .run(nameServer)
+                .thenApply(first -> {
+                    if (first > indexedTo) {
+                        throw new GatewayException(Category.RETRY, broker + " has not indexed its first message yet");
+                    }
+                    return isCounted ? OptionalLong.of(first) : ifCut(first);
+                });
+    }
+
+    /**
+     * The address that the master writes into its messages; null if its boot time has to tell them from others. A name may
+     * stand for another address here than there, so it counts only for a slave that was promoted while it ran.
+     */
+    private @Nullable SocketAddress storeHost(Map<String, String> settings, boolean ranAtMark) {
+        InetAddress ip = NetUtil.createInetAddressFromIpAddressString(settings.getOrDefault("brokerIP1", ""));
+        int port = Integer.parseInt(settings.getOrDefault("listenPort", "0"));
+        if (ip != null && port > 0) {
+            return new InetSocketAddress(ip, port);
+        }
+        return ranAtMark ? broker.resolvedAddress() : null;
+    }
+
+    /** A generation that starts exactly at the new messages does no harm, even if nothing was lost. */
+    private OptionalLong ifCut(long firstNewOffset) {
+        boolean mayBeCut =
+                known.positionOf(firstNewOffset) < known.mark() || (!isMarkComplete && known.hasSpareGenerations());
+        return mayBeCut ? OptionalLong.of(firstNewOffset) : OptionalLong.empty();
+    }
+
+    private static boolean isOn(Map<String, String> settings, String name) {
+        return Boolean.parseBoolean(settings.get(name));
+    }
+}

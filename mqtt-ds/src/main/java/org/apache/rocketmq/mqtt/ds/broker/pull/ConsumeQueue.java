@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.pull;
+
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
+import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
+import org.apache.rocketmq.mqtt.ds.broker.PullResponse;
+import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
+import org.apache.rocketmq.mqtt.ds.broker.pull.QueueOffsetSearch.Found;
+
+/** The requests that read one consume queue. Thread-safe. */
+public interface ConsumeQueue {
+
+    /** Pulls messages. The broker holds the request until there are some. */
+    CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max);
+
+    /** The offset after the newest message. */
+    CompletionStage<Long> end();
+
+    CompletionStage<Found> firstAtOrAfter(long position);
+
+    /** Queues at brokers, which may hold a pull for the given time. */
+    static Function<QueueAddress, ConsumeQueue> at(BrokerCalls calls, long holdMillis) {
+        return queue -> new ConsumeQueue() {
+            @Override
+            public CompletionStage<PullResponse> pull(PullFilter filter, long offset, int max) {
+                return calls.pullTogether(queue, filter, offset, max, holdMillis);
+            }
+
+            @Override
+            public CompletionStage<Long> end() {
+                return calls.maxOffset(queue);
+            }
+
+            @Override
+            public CompletionStage<Found> firstAtOrAfter(long position) {
+                return new QueueOffsetSearch(calls, queue, position).run();
+            }
+        };
+    }
+}

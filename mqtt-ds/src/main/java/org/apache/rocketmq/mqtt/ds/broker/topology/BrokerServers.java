@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.topology;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.apache.rocketmq.common.MixAll;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers of one broker, as the name server last listed them. Immutable. The address of the master is kept while it
+ * is not listed, and empty if never known. {@code hasMaster} is also true if it answers without being listed.
+ */
+public record BrokerServers(String master, boolean hasMaster, List<Replica> slaves, long masterListedNanos) {
+
+    public BrokerServers withMaster(String address) {
+        return new BrokerServers(address, hasMaster, slaves, masterListedNanos);
+    }
+
+    /** Applies the listed addresses by id, 0 for the master, which may answer although it is not listed. */
+    public BrokerServers listed(Map<Long, String> addresses, boolean masterAnswers, long nowNanos) {
+        boolean isMasterListed = addresses.containsKey(MixAll.MASTER_ID);
+        List<Replica> listed = addresses.entrySet().stream()
+                .map(each -> new Replica(each.getKey(), each.getValue()))
+                .filter(server -> !server.isMaster())
+                .sorted(Comparator.comparing(Replica::id))
+                .toList();
+        return new BrokerServers(
+                master, isMasterListed || masterAnswers, listed, isMasterListed ? nowNanos : masterListedNanos);
+    }
+
+    public BrokerServers withoutSlave(long id) {
+        List<Replica> others = slaves.stream().filter(slave -> slave.id() != id).toList();
+        return new BrokerServers(master, hasMaster, others, masterListedNanos);
+    }
+
+    @Nullable
+    Replica slave(long id) {
+        return slaves.stream().filter(slave -> slave.id() == id).findFirst().orElse(null);
+    }
+}

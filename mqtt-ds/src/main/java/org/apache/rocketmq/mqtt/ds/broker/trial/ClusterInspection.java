@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.broker.trial;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.ds.broker.ClusterAccess;
+import org.apache.rocketmq.mqtt.ds.broker.health.BrokerFactsCalls;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.Connector;
+import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
+import org.apache.rocketmq.mqtt.ds.capability.BrokerFacts;
+import org.apache.rocketmq.mqtt.ds.internal.Network;
+
+/** Asks the servers of a cluster for their {@link BrokerFacts}, over its own connections. Thread-safe. */
+public final class ClusterInspection implements AutoCloseable {
+
+    private final AsyncRemotingClient client;
+
+    public ClusterInspection(Host host, Network network, List<String> nameServers, ClusterAccess access) {
+        client = new AsyncRemotingClient(host, network, nameServers, access.credentials(), address -> {});
+    }
+
+    /** Throws a FATAL exception if a file for TLS cannot be used. Opens no connection. */
+    public static void checkFiles(ClusterAccess access) {
+        Connector unused = new Connector(access.credentials());
+    }
+
+    /** All masters and slaves that the name server lists, of all clusters. Fails if no name server answers. */
+    public CompletionStage<List<BrokerFacts.Server>> servers() {
+        return new NameServerCalls(client).members().thenApply(NameServerCalls.Members::all);
+    }
+
+    /** Fails with category RETRY if the server does not answer. */
+    public CompletionStage<BrokerFacts> facts(BrokerFacts.Server server) {
+        return new BrokerFactsCalls(client).ask(server);
+    }
+
+    /** The number of a server's light queues; empty if it does not tell. */
+    public CompletionStage<Optional<Long>> lightQueueCount(BrokerFacts.Server server) {
+        return new BrokerFactsCalls(client)
+                .lightQueueCount(server.address())
+                .thenApply(count -> count.map(BrokerFactsCalls.LightQueueCount::queues));
+    }
+
+    /** The topics of a cluster, except those that brokers create for themselves. Also asks for the route of one. */
+    public CompletionStage<Set<String>> topics(String cluster, String routed) {
+        NameServerCalls calls = new NameServerCalls(client);
+        return calls.route(routed)
+                .thenCompose(route -> calls.members())
+                .thenCompose(members -> calls.topics(members, cluster)
+                        .thenApply(all -> all.stream()
+                                .filter(topic -> !members.ownTopics().contains(topic))
+                                .collect(Collectors.toSet())));
+    }
+
+    public TrialCalls trials() {
+        return new TrialCalls(client);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
