@@ -209,8 +209,8 @@ record AccessReport(
                         .orElse(null);
     }
 
-    Stream<GatewayReport.Warning> warnings() {
-        Instant soon = Instant.now().plus(EXPIRES_SOON);
+    Stream<GatewayReport.Warning> warnings(Instant now) {
+        Instant soon = now.plus(EXPIRES_SOON);
         Stream<GatewayReport.Warning> ofCertificates = files().map(
                         file -> read(file).get(0))
                 .filter(each -> each.expiresAt() == null || each.expiresAt().isBefore(soon))

@@ -31,7 +31,7 @@ public final class Gateway implements Launch.Part {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-    private static final long READINESS_MILLIS = 100;
+    
 
     private final AnnotationConfigApplicationContext context;
     private final Settings settings;
@@ -80,15 +80,7 @@ public final class Gateway implements Launch.Part {
         }
     }
 
-    /** Event loops ask for it often, so they get the result of a regular check. */
-    private BooleanSupplier watchReadiness() {
-        GatewayPages pages = context.getBean(GatewayPages.class);
-        AtomicBoolean isReady = new AtomicBoolean();
-        Scheduler.RepeatingTask unused = context.getBean("scheduler", ThreadScheduler.class)
-                .every(
-                        READINESS_MILLIS,
-                        () -> isReady.set(pages.shortReadiness().ready()));
-        return isReady::get;
+    private BooleanSupplier watchReadiness() { return context.getBean(GatewayPages.class).watchReadiness(context.getBean("scheduler", ThreadScheduler.class));
     }
 
     private static Class<?> extension(String name) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.util.function.ToLongFunction;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -170,12 +171,12 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    PasswdRelay passwdRelay(Settings settings, DurableState durableState, AccessFeed accessFeed) throws IOException {
+    PasswdRelay passwdRelay(Settings settings, DurableState durableState, AccessFeed accessFeed, Host host) throws IOException {
         AccessControl.load(accessFeed, settings);
         return new PasswdRelay(
                 PasswdRequests.of(durableState.nodeFolder().path()),
                 AccessControl.usersFile(settings.access()),
-                accessFeed);
+                accessFeed, host);
     }
 
     @Bean
@@ -379,11 +380,12 @@ class GatewayBeans {
     /** Closed after the MQTT server, because closing that disconnects clients, which are events. */
     @Bean(destroyMethod = "close")
     EventPublisher clientEvents(Storage storage, Metadata metadata, PrometheusMeters prometheus) {
-        return storage.openEvents(new FigureSource(
-                prometheus::sum,
+        return storage.openEvents(figures(prometheus::sum, metadata)); }
+
+static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) { return new FigureSource(metrics,
                 () -> metadata.counts()
                         .thenApply(counts -> new FigureSource.Stored(counts.sessions(), counts.retained())),
-                Version.text()));
+                Version.text());
     }
 
     @Bean
@@ -443,7 +445,7 @@ class GatewayBeans {
                 stage,
                 pages,
                 storage.health(),
-                meters);
+                meters, host);
     }
 
     @Bean
@@ -525,7 +527,7 @@ class GatewayBeans {
                                 folder.resolve("charts")),
                         deviceFeatures.forApi()),
                 new Access(tokens, bans, new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), host)),
-                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host));
+                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host, host), host);
         Scheduler.RepeatingTask unusedFigures = scheduler.every(FIGURES_MILLIS, api::recordFigures);
         Scheduler.RepeatingTask unusedFiles = scheduler.every(FILE_COMPARISON_MILLIS, api::compareFiles);
         return api;
@@ -538,14 +540,12 @@ class GatewayBeans {
             DurableState durableState,
             Metadata metadata,
             Storage storage,
-            Peers peers) {
+            Peers peers, Host host) {
         return new GatewayPages(
                 stage,
-                accessFeed,
-                durableState,
-                storage.health(),
+                accessFeed, durableState.metadata(), storage.health(),
                 peers,
-                new MetadataQueries(metadata::counts, metadata::cluster));
+                new MetadataQueries(metadata::counts, metadata::cluster, host));
     }
 
     /** Created last, because other gateways send requests at once. The monitoring pages exist before and after it. */

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -18,15 +22,17 @@ import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
 record GatewayPages(
         GatewayState stage,
         AccessFeed access,
-        DurableState durable,
+        Metadata metadata,
         StorageHealth storage,
         Peers peers,
         MetadataQueries queries) {
+private static final long READINESS_MILLIS = 100;
+
 
     /** Also names the problems of the metadata, and those of brokers unless there is a more important reason. */
     Readiness readiness() {
         Readiness own = ownReadiness();
-        List<String> ofMetadata = durable.metadata().problems();
+        List<String> ofMetadata = metadata.problems();
         String problems = Stream.of(
                         storage.problems().stream().map(BrokerProblem::text),
                         storage.findings().stream()
@@ -44,10 +50,14 @@ record GatewayPages(
         return own.ready() ? storage.readiness() : own;
     }
 
-    private Readiness ownReadiness() {
+    /** Event loops ask for it often, so they get the result of a regular check. */
+BooleanSupplier watchReadiness(Scheduler scheduler) { AtomicBoolean isReady = new AtomicBoolean();
+Scheduler.RepeatingTask unused = scheduler.every(READINESS_MILLIS, () -> isReady.set(shortReadiness().ready())); return isReady::get; }
+
+private Readiness ownReadiness() {
         return stage.isStarting()
                 ? Readiness.notYet("starting")
-                : Readiness.of(stage.isDraining(), durable.metadata().isReady() && access.isCurrent(), true);
+                : Readiness.of(stage.isDraining(), metadata.isReady() && access.isCurrent(), true);
     }
 
     String status() {
@@ -57,15 +67,15 @@ record GatewayPages(
                 "mqtt " + stage.mqttText(),
                 stage.guard(),
                 storage.kind() + " " + (storage.readiness().ready() ? "ready" : "not ready"),
-                durable.metadata().status(),
+                metadata.status(),
                 known.counts().map(StatusPage::figures).orElse("figures not known: the metadata does not answer")));
         stage.frontAddress().ifPresent(address -> lines.add("fronts " + address));
         if (!stage.amqpUrls().isEmpty()) {
             lines.add("amqp " + String.join(" ", stage.amqpUrls()));
         }
-        durable.metadata().problems().forEach(text -> lines.add("ERROR " + text));
+        metadata.problems().forEach(text -> lines.add("ERROR " + text));
         lines.addAll(storage.details());
         lines.addAll(stage.groups());
-        return new StatusPage(durable.nodeName(), readiness(), lines, known.cluster(), peers::isLinked).text();
+        return new StatusPage(metadata.nodes().self(), readiness(), lines, known.cluster(), peers::isLinked).text();
     }
 }

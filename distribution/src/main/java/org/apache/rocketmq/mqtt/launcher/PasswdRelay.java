@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -33,15 +34,15 @@ final class PasswdRelay implements AutoCloseable {
     private final PasswdRequests requests;
     private final AccessFeed feed;
     private final FileChannel gatewayFile;
-    private final ThreadScheduler thread = new ThreadScheduler("mqtt-passwd");
-    private final LogThrottle failures = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final ThreadScheduler thread;
+    private final LogThrottle failures;
 
     /**
      * Returns when the requests from before this start are done.
      *
      * @param usersFile an absolute path; empty without {@code auth=file}
      */
-    PasswdRelay(PasswdRequests requests, String usersFile, AccessFeed feed) throws IOException {
+    PasswdRelay(PasswdRequests requests, String usersFile, AccessFeed feed, Host host) throws IOException { thread = host.newScheduler("mqtt-passwd"); failures = LogThrottle.everyTenSeconds(host::nanos);
         this.requests = requests;
         this.feed = feed;
         Files.createDirectories(requests.folder());

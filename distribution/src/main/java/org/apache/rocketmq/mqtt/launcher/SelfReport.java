@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,12 +20,12 @@ record SelfReport(
         GatewayState stage,
         GatewayPages pages,
         StorageHealth storage,
-        PrometheusMeters meters) {
+        PrometheusMeters meters, InstantSource clock) {
 
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
         List<BrokerProblem> problems = storage.problems();
-        List<String> ofMetadata = pages.durable().metadata().problems();
+        List<String> ofMetadata = pages.metadata().problems();
         String state = stage.isDraining()
                 ? GatewayReport.DRAINING
                 : now.ready() ? GatewayReport.READY : GatewayReport.NOT_READY;
@@ -53,7 +54,7 @@ record SelfReport(
                                 problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
                 ofMetadata,
-                Stream.concat(system.warnings(), access.warnings()).toList(),
+                Stream.concat(system.warnings(), access.warnings(clock.instant())).toList(),
                 meters.totals());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -49,7 +50,7 @@ final class PasswdRelayTest {
     }
 
     private PasswdRelay start() throws IOException {
-        return new PasswdRelay(requests, users.toString(), store.newFeed());
+        return new PasswdRelay(requests, users.toString(), store.newFeed(), Host.system());
     }
 
     private int delete(Path file) {

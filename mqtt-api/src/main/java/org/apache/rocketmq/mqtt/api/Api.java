@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import java.util.concurrent.ExecutorService;
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import io.netty.channel.ChannelPipeline;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -28,16 +31,11 @@ public final class Api implements AutoCloseable {
 
     private static final int THREADS = 2;
     private static final int MAX_WAITING = 1_000;
-    private static final int IDLE_SECONDS = 30;
-    private static final int ANNOUNCE_SECONDS = 1;
+    
+    private static final Duration ANNOUNCE_LIMIT = Duration.ofSeconds(1);
 
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING),
-            DaemonThreads.named("mqtt-api"));
+    private final Host host;
+    private final ExecutorService threads;
     private final GatewayCalls calls;
     private final TopicActivity topics;
     private final ChartRecorder charts;
@@ -47,17 +45,18 @@ public final class Api implements AutoCloseable {
 
     /** An API that accepts only tokens. */
     public Api(ApiPorts ports, Access access) {
-        this(ports, access, null);
+        this(ports, access, null, Host.system());
     }
 
     /** To be created before this gateway connects to others, which may send questions at once. */
-    public Api(ApiPorts ports, Access access, @Nullable People people) {
+    public Api(ApiPorts ports, Access access, @Nullable People people, Host host) {
+        this.host = host;
 
-        threads.allowCoreThreadTimeOut(true);
-        calls = new GatewayCalls(ports.nodes(), ports.peers(), threads);
+        threads = host.newPool("mqtt-api", THREADS, MAX_WAITING);
+        calls = new GatewayCalls(ports.nodes(), ports.peers(), threads, host);
         topics = ports.insight().topics();
         charts = new ChartRecorder(
-                ports.insight().chartFolder(), new OwnMeters(ports)::read, calls, threads, System::currentTimeMillis);
+                ports.insight().chartFolder(), new OwnMeters(ports, host)::read, calls, threads, host::millis);
         files = new FileDifferences(ports.insight().access(), access.tokens(), calls);
         routes = new Resources(ports, calls).routes(access, people, charts, files);
         pipeline = new HttpPipeline(new ApiRoutes(new Dispatcher(
@@ -86,11 +85,7 @@ public final class Api implements AutoCloseable {
 
     @Override
     public void close() {
-        calls.announceStop()
-                .toCompletableFuture()
-                .thenAccept(answers -> {})
-                .completeOnTimeout(null, ANNOUNCE_SECONDS, TimeUnit.SECONDS)
-                .join();
+        host.join(host.within(ANNOUNCE_LIMIT, calls.announceStop()).handle((answers, late) -> answers));
         threads.shutdown();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,18 +16,20 @@ final class OwnMeters {
 
     private static final long LEAST_PAUSE_MILLIS = 5_000;
 
+    private final Host host;
     private final ApiPorts ports;
     private final AtomicLong backlogDueMillis = new AtomicLong();
     private volatile long backlog;
 
-    OwnMeters(ApiPorts ports) {
+    OwnMeters(ApiPorts ports, Host host) {
+        this.host = host;
         this.ports = ports;
     }
 
     /** Fails while the gateway starts. */
     CompletionStage<Reading> read() {
         long connections = ports.clients().get().count();
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         long due = backlogDueMillis.get();
         long pause = Math.max(LEAST_PAUSE_MILLIS, connections * 1_000 / SESSIONS_PER_SECOND);
         if (now < due || !backlogDueMillis.compareAndSet(due, now + pause)) {
@@ -43,7 +46,7 @@ final class OwnMeters {
         return new Reading(
                 ports.nodes().self(),
                 counters.startedAt().toEpochMilli(),
-                System.currentTimeMillis(),
+                host.millis(),
                 connections,
                 backlog,
                 ports.insight().topics().total(),

@@ -78,7 +78,8 @@ final class Resources {
 
     private final ApiPorts ports;
     private final GatewayCalls calls;
-    private final Texts texts = new Texts();
+    private final Host host;
+private final Texts texts;
     private final List<Route> routes = new ArrayList<>(List.of(Contract.route()));
     private final ClientOperations operations;
     private final EvidenceFinder evidence;
@@ -88,7 +89,7 @@ final class Resources {
 
     Resources(ApiPorts ports, GatewayCalls calls) {
         this.ports = ports;
-        this.calls = calls;
+        this.calls = calls; host = calls.host(); texts = new Texts(host);
         operations = new ClientOperations(calls, ports.clients(), ports.queues());
         evidence = new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
         checks = new PublishChecks(
@@ -127,7 +128,7 @@ final class Resources {
 
     private void addClients() {
         PositionResource positions =
-                new PositionResource(clients, ports.history().moves());
+                new PositionResource(clients, ports.history().moves(), host);
         RefusalResource refusals = new RefusalResource(ports.insight().refusals(), calls);
         HistoryResource history = new HistoryResource(ports.history(), refusals, calls);
         routes.addAll(new ClientList(ports.directory(), operations).routes());
@@ -146,15 +147,15 @@ final class Resources {
         ApiPorts.Insight insight = ports.insight();
         Publisher publisher = new Publisher(
                 PublishStore.forBackends(
-                        messages.store(), messages.retained(), ports.devices().ports(), Host.system()),
+                        messages.store(), messages.retained(), ports.devices().ports(), host),
                 messages.archive(),
                 insight.topics(),
-                ports.devices().delayed());
+                ports.devices().delayed(), host);
         PublishWaits waits = new PublishWaits(
                 publisher,
                 checks,
-                new Waits(messages.routes(), ports.queues()),
-                new AnswerTopics(ports.devices().forwards().bookmarks()),
+                new Waits(messages.routes(), ports.queues(), host),
+                new AnswerTopics(ports.devices().forwards().bookmarks(), host),
                 ports.devices().publishedReceipts());
         TopicResource topics = new TopicResource(insight.topics(), insight.subscriptions(), messages.retained(), calls);
         MessageResource stored = new MessageResource(
@@ -162,11 +163,11 @@ final class Resources {
                 messages.routes(),
                 operations,
                 groups,
-                ports.devices().delayed());
-        routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic()).routes());
-        routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks).routes());
+                ports.devices().delayed(), host);
+        routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic(), host).routes());
+        routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks, host).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());
-        routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery()).routes());
+        routes.addAll(new DeadLetterResource(clients, ports.storedQueues(), messages.redelivery(), host).routes());
         routes.addAll(topics.routes());
         routes.addAll(stored.routes());
         routes.addAll(new MessageList(new BoundedSearch(messages.search()), clients, topics, ports.queues()).routes());
@@ -176,7 +177,7 @@ final class Resources {
                         stored,
                         clients,
                         messages.search(),
-                        new Diagnosis(ports.queues(), ports.storedQueues(), evidence))
+                        new Diagnosis(ports.queues(), ports.storedQueues(), evidence, host))
                 .routes());
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -100,7 +101,7 @@ final class TestGateway implements AutoCloseable {
                 member,
                 directory,
                 folder,
-                feed -> new People(feed, SignInSettings.DEFAULT, new FastHashing(), InstantSource.system()));
+                feed -> new People(feed, SignInSettings.DEFAULT, new FastHashing(), InstantSource.system(), Host.system()));
     }
 
     TestGateway(
@@ -119,7 +120,7 @@ final class TestGateway implements AutoCloseable {
         api = new Api(
                 ports(member, directory, folder.resolve(name + ".charts")),
                 new Access(tokens, bans, new AuditLog(name, folder.resolve(name + ".audit"), InstantSource.system())),
-                people.apply(tokens.feed()));
+                people.apply(tokens.feed()), Host.system());
         try {
             server = HttpServer.open(
                     new HttpServer.Settings(

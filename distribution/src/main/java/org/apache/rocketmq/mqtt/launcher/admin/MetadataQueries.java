@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class MetadataQueries {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataQueries.class);
-    private static final int PATIENCE_SECONDS = 2;
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
 
+    private final Host host;
     private final Supplier<CompletionStage<Answer.StatusCounts>> counts;
     private final Supplier<CompletionStage<Answer.ClusterView>> cluster;
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -32,7 +35,8 @@ public final class MetadataQueries {
 
     public MetadataQueries(
             Supplier<CompletionStage<Answer.StatusCounts>> counts,
-            Supplier<CompletionStage<Answer.ClusterView>> cluster) {
+            Supplier<CompletionStage<Answer.ClusterView>> cluster, Host host) {
+        this.host = host;
         this.counts = counts;
         this.cluster = cluster;
     }
@@ -43,11 +47,8 @@ public final class MetadataQueries {
         }
         CompletableFuture<Optional<Answer.StatusCounts>> first = asked(counts);
         CompletableFuture<Optional<Answer.ClusterView>> second = asked(cluster);
-        CompletableFuture.allOf(first, second)
-                .whenComplete((done, fault) -> asking.set(false))
-                .copy() // the line above waits for both answers, without a time limit
-                .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .join();
+        CompletionStage<Void> both = CompletableFuture.allOf(first, second).whenComplete((done, fault) -> asking.set(false));
+host.within(PATIENCE, both).exceptionally(late -> null).join();
         return new Known(first.getNow(Optional.empty()), second.getNow(Optional.empty()));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -24,7 +25,7 @@ final class MetadataQueriesTest {
                 questions++;
                 return counts;
             },
-            () -> cluster);
+            () -> cluster, Host.system());
 
     @Test
     void returnsBothAnswers() {

@@ -35,7 +35,7 @@ public final class ChartRecorder {
     private final Executor threads;
     private final LongSupplier clock;
     private final Operation<NoDetails, Reading> read;
-    private final LogThrottle failures = new LogThrottle(System::nanoTime);
+    private final LogThrottle failures;
 
     // guarded by this object
     private final Map<String, Reading> readings = new HashMap<>();
@@ -57,7 +57,7 @@ public final class ChartRecorder {
         this.points = new ChartFile(folder.resolve("points"));
         this.marks = new MarkFile(folder.resolve("marks.json"));
         this.threads = threads;
-        this.clock = clock;
+        this.clock = clock; failures = new LogThrottle(calls.host()::nanos);
         this.read = calls.define("charts.meters", NoDetails.class, Reading.class, question -> own.get());
     }
 

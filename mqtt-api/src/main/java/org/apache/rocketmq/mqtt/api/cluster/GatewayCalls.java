@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.google.gson.JsonParseException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ public final class GatewayCalls {
     /** The reason for a gateway of release a5cdf23, which is to be expected during an upgrade. */
     public static final String WITHOUT_API = "has an earlier version without the API: bans do not apply there";
 
+    private final Host host;
     private final Nodes nodes;
     private final Peers peers;
     private final Executor threads;
@@ -40,11 +42,12 @@ public final class GatewayCalls {
     private record Stop(String gateway) {}
 
     /** @param threads do the work of requests from other gateways */
-    public GatewayCalls(Nodes nodes, Peers peers, Executor threads) {
+    public GatewayCalls(Nodes nodes, Peers peers, Executor threads, Host host) {
+        this.host = host;
         this.nodes = nodes;
         this.peers = peers;
         this.threads = threads;
-        lost = new LostGateways(nodes, InstantSource.system());
+        lost = new LostGateways(nodes, host);
         stop = define("gateway.stop", Stop.class, Stop.class, request -> {
             lost.expectStop(request.gateway);
             return CompletableFuture.completedStage(request);
@@ -54,7 +57,9 @@ public final class GatewayCalls {
                 (node, request) -> CompletableFuture.completedFuture(request).thenComposeAsync(this::answer, threads));
     }
 
-    public Nodes nodes() {
+    public Host host() { return host; }
+
+public Nodes nodes() {
         return nodes;
     }
 

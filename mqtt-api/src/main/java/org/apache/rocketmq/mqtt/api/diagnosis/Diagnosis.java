@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
  * Finds out why a client received a message, or did not, without earlier tracing. A message has a place in the light
  * queue of each matching filter, and the client has a position there. {@link Evidence} tells what happened before.
  */
-public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidence) {
+public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder evidence, Host host) {
 
     /** Subscriptions of the client that are examined. Each takes several requests to RocketMQ. */
     private static final int MAX_MATCHES = 10;
@@ -48,7 +49,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
     }
 
     public GroupDiagnosis groups(ClientDirectory directory) {
-        return new GroupDiagnosis(directory, queues, stored, evidence);
+        return new GroupDiagnosis(directory, queues, stored, evidence, host);
     }
 
     private CompletionStage<PastDelivery> past(KnownClient client, Found message) {
@@ -90,7 +91,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
         Found message = past.message();
         Causes causes = new Causes(past, client.progress().connectedAt());
         if (isDirect(client.id(), message)) {
-            return explain(Match.direct(client, message, queues.peerQueueOf(client.id())), past)
+            return explain(Match.direct(client, message, queues.peerQueueOf(client.id()), host.millis()), past)
                     .thenApply(causes::withLostSession);
         }
         if (foundNoSession(client, message)) {
@@ -114,7 +115,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
         }
         PastDelivery past = causes.past();
         QueueName queue = queues.queueOf(new TopicFilter(subscription.filter()));
-        Match match = new Match(client, past.message(), subscription, queue, false);
+        Match match = new Match(client, past.message(), subscription, queue, false, host.millis());
         Group group = Group.of(subscription.filter());
         if (group != null) {
             return groups.explain(match, group);
@@ -207,7 +208,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
 
     /** Empty unless the copy waits or is in flight. */
     private static Optional<Explanation> pending(Match match, Copy copy) {
-        Match again = Match.direct(match.client(), copy.message(), copy.queue());
+        Match again = Match.direct(match.client(), copy.message(), copy.queue(), match.nowMillis());
         boolean isRetry = copy.purpose() == Purpose.RETRY;
         Optional<Progress.Sent> sent = again.inFlight();
         if (sent.isPresent()) {
@@ -222,7 +223,7 @@ public record Diagnosis(LightQueues queues, StoredQueues stored, EvidenceFinder 
 
     /** A copy needs the same proof as any message. */
     private static Explanation passedCopy(Match match, Copy copy, PastDelivery past) {
-        Match again = Match.direct(match.client(), copy.message(), copy.queue());
+        Match again = Match.direct(match.client(), copy.message(), copy.queue(), match.nowMillis());
         Explanation result = again.position() == null ? again.is(Verdict.UNKNOWN, NO_POSITION) : past.explain(again);
         Explanation found = result.verdict() == Verdict.DELIVERED
                 ? match.is(Verdict.DELIVERED, origin(copy) + "It was acknowledged later.")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues;
  * is up to a second old.
  */
 public record GroupDiagnosis(
-        ClientDirectory directory, LightQueues queues, StoredQueues stored, EvidenceFinder evidence) {
+        ClientDirectory directory, LightQueues queues, StoredQueues stored, EvidenceFinder evidence, Host host) {
 
     /** @param asked a member of the group, or a spelling of the group itself */
     public CompletionStage<Explanation> explain(ClientId asked, Group group, Found message) {
@@ -65,7 +66,7 @@ public record GroupDiagnosis(
                 past.message(),
                 new Progress.Subscription(group.filter().value(), Qos.EXACTLY_ONCE.level(), false),
                 queues.queueOf(group.filter()),
-                false);
+                false, host.millis());
         PastGroupDelivery done = new PastGroupDelivery(match, past);
         QueuePosition position = match.position();
         if (!match.message().queues().contains(match.queue())) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue light queue from which the client gets the message
  * @param isDirect whether the message was sent to this client, which needs no subscription for it
  */
-record Match(KnownClient client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect) {
+record Match(KnownClient client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect, long nowMillis) {
 
     static final String OWN = "The client published the message itself, and its subscription excludes these.";
 
@@ -26,9 +26,9 @@ record Match(KnownClient client, Found message, Progress.Subscription subscripti
             "The client was not connected when the message was stored, and messages of QoS 0 are not kept for it.";
 
     /** A client receives the messages in its own queues as if it had subscribed to their topic. */
-    static Match direct(KnownClient client, Found message, QueueName queue) {
+    static Match direct(KnownClient client, Found message, QueueName queue, long nowMillis) {
         String topic = message.message().topic().value();
-        return new Match(client, message, new Progress.Subscription(topic, 2, false), queue, true);
+        return new Match(client, message, new Progress.Subscription(topic, 2, false), queue, true, nowMillis);
     }
 
     Explanation is(Verdict verdict, String text) {
@@ -111,7 +111,7 @@ record Match(KnownClient client, Found message, Progress.Subscription subscripti
     }
 
     boolean hasExpired() {
-        return message.message().properties().isExpired(System.currentTimeMillis());
+        return message.message().properties().isExpired(nowMillis);
     }
 
     Instant storedAt() {

@@ -92,7 +92,7 @@ public final class HttpServer implements AutoCloseable {
             MonitoringPages pages,
             Consumer<ChannelPipeline> api,
             Meters meters) {
-        Rejections rejections = new Rejections(meters);
+        Rejections rejections = new Rejections(meters, System::nanoTime);
         HttpPipeline monitoring =
                 new HttpPipeline(new MonitoringRoutes(pages, new MonitoringToken(settings.token), threads, rejections));
         Admission.Limits limits = new Admission.Limits(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
+import java.util.function.LongSupplier;
 import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -18,7 +19,7 @@ final class Rejections {
     private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
 
     private final Map<Reason, Counter> counters = new EnumMap<>(Reason.class);
-    private final LogThrottle throttle = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle throttle;
 
     enum Reason {
         TOKEN,
@@ -30,7 +31,7 @@ final class Rejections {
         BUSY
     }
 
-    Rejections(Meters meters) {
+    Rejections(Meters meters, LongSupplier nanos) { throttle = LogThrottle.everyTenSeconds(nanos);
         for (Reason each : Reason.values()) {
             counters.put(
                     each,

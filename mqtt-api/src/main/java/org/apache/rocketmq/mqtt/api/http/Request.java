@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
+import java.time.InstantSource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -105,8 +106,8 @@ public record Request(
     }
 
     /** @param time null is valid too */
-    public static void requireFuture(String name, @Nullable Instant time) {
-        if (time != null && !time.isAfter(Instant.now())) {
+    public static void requireFuture(String name, @Nullable Instant time, InstantSource clock) {
+        if (time != null && !time.isAfter(clock.instant())) {
             throw ApiException.invalid(name, time, "a time in the future");
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Tokens of the API. Changes go to the metadata or to {@link UpgradeFiles}; the list also has the tokens in the files of all gateways. */
 public final class AccessResource {
 
+    private final Host host;
     private final Tokens tokens;
     private final AccessBarrier barrier;
     private final UpgradeFiles upgradeFiles;
@@ -45,6 +47,7 @@ public final class AccessResource {
     record Deleted(String name, boolean existed, List<Unreached> unreached) {}
 
     public AccessResource(Tokens tokens, AccessBarrier barrier, UpgradeFiles upgradeFiles, GatewayCalls calls) {
+host = calls.host();
         this.tokens = tokens;
         this.barrier = barrier;
         this.upgradeFiles = upgradeFiles;
@@ -94,7 +97,7 @@ public final class AccessResource {
         }
         TokenRequest wanted = request.body(TokenRequest.class);
         Role role = role(wanted.role());
-        Request.requireFuture("expiresAt", wanted.expiresAt());
+        Request.requireFuture("expiresAt", wanted.expiresAt(), host);
         String secret = Token.newSecret();
         Token token = Request.parse(
                 "token", wantedName, name -> new Token(name, role, Token.hashOf(secret), wanted.expiresAt()), "a name");

@@ -19,18 +19,20 @@ import org.jspecify.annotations.Nullable;
 public final class AnswerTopics {
     private static final String SECRET = "answers/secret/";
 
+    private final Host host;
     private final Bookmarks bookmarks;
 
     private volatile @Nullable String secret;
 
-    public AnswerTopics(Bookmarks bookmarks) {
+    public AnswerTopics(Bookmarks bookmarks, Host host) {
+        this.host = host;
         this.bookmarks = bookmarks;
     }
 
     /** @param key of a request that may be repeated: it gets the same topic from each gateway. Null: a new topic */
     CompletionStage<TopicName> choose(@Nullable String key) {
         CompletionStage<UUID> id = key == null
-                ? CompletableFuture.completedStage(UUID.randomUUID())
+                ? CompletableFuture.completedStage(host.newUuid())
                 : secret().thenApply(shared -> UUID.nameUUIDFromBytes(Sha256.of(shared + '\0' + key)));
         return id.thenApply(chosen -> new TopicName(SpecialTopics.API_ANSWERS + chosen));
     }
@@ -40,7 +42,7 @@ public final class AnswerTopics {
         if (known != null) {
             return CompletableFuture.completedStage(known);
         }
-        return SharedSecret.load(bookmarks, SECRET, Host.system()).thenApply(loaded -> {
+        return SharedSecret.load(bookmarks, SECRET, host).thenApply(loaded -> {
             secret = loaded;
             return loaded;
         });

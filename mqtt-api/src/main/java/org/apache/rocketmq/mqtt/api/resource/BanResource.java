@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ public final class BanResource {
 
     private static final int PAGE = 1_000;
 
+    private final Host host;
     private final Bans bans;
     private final ClientDirectory directory;
     private final Supplier<ConnectedClients> clients;
@@ -58,6 +60,7 @@ public final class BanResource {
             List<Unreached> unreached) {}
 
     public BanResource(Bans bans, ClientDirectory directory, Supplier<ConnectedClients> clients, GatewayCalls calls) {
+host = calls.host();
         this.bans = bans;
         this.directory = directory;
         this.clients = clients;
@@ -105,7 +108,7 @@ public final class BanResource {
         Instant until = request.body().length == 0
                 ? null
                 : request.body(BanRequest.class).until();
-        Request.requireFuture("until", until);
+        Request.requireFuture("until", until, host);
         Who who = new Who(ban.kind().text(), ban.who());
         return exists(ban)
                 .thenCompose(existed -> bans.put(ban, until == null ? Bans.NEVER : until.toEpochMilli())

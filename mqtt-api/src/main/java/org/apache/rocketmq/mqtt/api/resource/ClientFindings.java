@@ -55,7 +55,7 @@ record ClientFindings(
                         closedTopic())
                 .filter(Objects::nonNull)
                 .forEach(found::add);
-        groups.stream().filter(GroupFindings::isBehind).forEach(group -> found.add(GroupFindings.of(group, texts)));
+        groups.stream().filter(group -> GroupFindings.isBehind(group, texts.clock())).forEach(group -> found.add(GroupFindings.of(group, texts)));
         if (details != null && details.deadLetters() != null && details.deadLetters() > 0) {
             String text = texts.text("diagnosis.deadLetters", Map.of("n", details.deadLetters()));
             found.add(new Finding(Finding.WARNING, "deadLetters", text, null));
@@ -85,7 +85,7 @@ record ClientFindings(
     }
 
     private Stream<Event> recent(String kind) {
-        Instant since = Instant.now().minusSeconds(Contract.attention("recentSeconds"));
+        Instant since = texts.clock().instant().minusSeconds(Contract.attention("recentSeconds"));
         return events(kind).filter(event -> event.at().isAfter(since));
     }
 
@@ -215,7 +215,7 @@ record ClientFindings(
                 .min(Comparator.naturalOrder())
                 .orElse(null);
         boolean isLate =
-                oldest != null && oldest.isBefore(Instant.now().minusSeconds(Contract.attention("slowSeconds")));
+                oldest != null && oldest.isBefore(texts.clock().instant().minusSeconds(Contract.attention("slowSeconds")));
         if (!isLate && connection.behind() < Contract.attention("behind")) {
             return null;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +21,7 @@ import org.apache.rocketmq.mqtt.common.port.StoredQueues.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** The messages that were given up for a client, and their redelivery. RocketMQ keeps them until it deletes old files. */
-public record DeadLetterResource(ClientResource clients, StoredQueues stored, Redelivery redelivery) {
+public record DeadLetterResource(ClientResource clients, StoredQueues stored, Redelivery redelivery, Host host) {
 
     /** Dead letters of a client that can be delivered again. */
     private static final int MOST = 1_000;
@@ -96,7 +97,7 @@ public record DeadLetterResource(ClientResource clients, StoredQueues stored, Re
 
     /** @param entries the newest first; the client gets the oldest first */
     private CompletionStage<Redelivered> redeliver(ClientId client, List<Entry> entries) {
-        long now = System.currentTimeMillis();
+        long now = host.millis();
         List<Message> messages = new ArrayList<>(entries.stream()
                 .map(Entry::message)
                 .filter(message -> !message.properties().isExpired(now))

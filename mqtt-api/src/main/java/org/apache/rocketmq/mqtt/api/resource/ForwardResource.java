@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.concurrent.Future;
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -31,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardResource {
     private static final int MAX_FORWARDS = 100;
     private static final int MAX_CHECKS = 100;
-    private static final Executor NEXT_CHECK = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+    private static final Duration CHECK_PAUSE = Duration.ofMillis(100);
 
+    private final Host host;
     private final StoredForwards stored;
     private final ClientResource clients;
     private final PublishChecks checks;
@@ -73,6 +77,7 @@ public final class ForwardResource {
             ClientResource clients,
             PublishChecks checks,
             GatewayCalls calls) {
+host = calls.host();
         this.stored = stored;
         this.clients = clients;
         this.checks = checks;
@@ -198,7 +203,7 @@ public final class ForwardResource {
                             }
                             return awaitRunning(forward, check + 1);
                         },
-                        NEXT_CHECK);
+                        task -> { Future<?> unused = host.after(CHECK_PAUSE, task); });
     }
 
     /** Its session goes with it, so that a later forward of this name gets no old messages. */

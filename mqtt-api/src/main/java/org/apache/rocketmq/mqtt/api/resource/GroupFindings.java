@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.time.InstantSource;
 import java.time.Instant;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
@@ -25,7 +26,7 @@ final class GroupFindings {
             return new Finding(
                     Finding.WARNING, "groupEmpty", texts.text("diagnosis.group.empty", values), advice, group.id());
         }
-        return isBehind(group)
+        return isBehind(group, texts.clock())
                 ? new Finding(
                         Finding.WARNING,
                         "groupBehind",
@@ -41,10 +42,10 @@ final class GroupFindings {
     }
 
     /** A busy group always has many unfinished messages, but they are young. */
-    static boolean isBehind(GroupView group) {
+    static boolean isBehind(GroupView group, InstantSource clock) {
         Instant oldest = group.oldestAt();
         return group.waiting() - group.unfinished() >= Contract.attention("behind")
-                || (oldest != null && oldest.isBefore(Instant.now().minusSeconds(Contract.attention("slowSeconds"))));
+                || (oldest != null && oldest.isBefore(clock.instant().minusSeconds(Contract.attention("slowSeconds"))));
     }
 
     private static String advice(GroupView group, Language texts) {

@@ -99,7 +99,7 @@ public record GroupResource(Groups groups, ClientResource clients, PositionResou
 
     private CompletionStage<Changed> move(Request request) {
         ClientId id = id(request);
-        long millis = PositionResource.target(request);
+        long millis = positions.target(request);
         return find(id).thenCompose(group -> positions.move(id, millis));
     }
 

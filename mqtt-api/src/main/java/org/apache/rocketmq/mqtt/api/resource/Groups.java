@@ -65,14 +65,14 @@ public final class Groups {
             double finishedPerSecond,
             @Nullable Instant expiresAt) {
 
-        static GroupView of(Group group, String gateway) {
+        static GroupView of(Group group, String gateway, Instant now) {
             return new GroupView(
                     group.id(),
                     gateway,
                     group.members(),
                     group.backlog() + group.unfinished(),
                     group.unfinished(),
-                    group.unfinished() == 0 ? null : Instant.now().minusMillis(group.oldestMillis()),
+                    group.unfinished() == 0 ? null : now.minusMillis(group.oldestMillis()),
                     Numbers.rounded(group.arrivingPerSecond()),
                     Numbers.rounded(group.finishedPerSecond()),
                     null);
@@ -107,7 +107,7 @@ public final class Groups {
                         .filter(group -> wanted.ids == null
                                 ? !group.id().startsWith(QueueIds.PREFIX)
                                 : wanted.ids.contains(group.id()))
-                        .map(group -> GroupView.of(group, self))
+                        .map(group -> GroupView.of(group, self, calls.host().instant()))
                         .sorted(Comparator.comparingLong(GroupView::waiting).reversed())
                         .limit(MAX_REPORTED)
                         .toList())));

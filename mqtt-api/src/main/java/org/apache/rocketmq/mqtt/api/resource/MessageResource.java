@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Stored messages, who receives those of a topic, and who is behind. */
 public record MessageResource(
-        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups, Timetable delayed) {
+        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups, Timetable delayed, Host host) {
 
     /** Brokers index a new message a little later. */
-    static final int INDEX_MILLIS = 500;
+    static final Duration INDEX_LAG = Duration.ofMillis(500);
 
     record StoredMessage(String id, String broker, Instant storedAt, boolean retain, MessageView message) {}
 
@@ -56,11 +58,11 @@ public record MessageResource(
 
     /** Looks twice, because a new message is not in the index at once. */
     CompletionStage<Optional<Found>> find(String id) {
-        Executor later = CompletableFuture.delayedExecutor(INDEX_MILLIS, TimeUnit.MILLISECONDS);
+        
         return Request.parse("id", id, archive::find, "the id of a message")
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedStage(found)
-                        : CompletableFuture.completedFuture(id).thenComposeAsync(archive::find, later));
+                        : host.delay(INDEX_LAG).thenCompose(later -> archive.find(id)));
     }
 
     private CompletionStage<StoredMessage> message(Request request) {
@@ -123,7 +125,7 @@ public record MessageResource(
                 .askLiving(new Most(limit))
                 .thenCombine(groups.withMembers(null), (answers, running) -> {
                     Stream<TopClient> shared = running.byId().values().stream()
-                            .filter(GroupFindings::isBehind)
+                            .filter(group -> GroupFindings.isBehind(group, host))
                             .map(group ->
                                     new TopClient(group.id(), group.waiting(), String.valueOf(group.gateway()), true));
                     Stream<TopClient> clients = answers.answers().stream()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,7 +30,7 @@ import org.apache.rocketmq.mqtt.common.port.ClientDirectory.Found;
 import org.jspecify.annotations.Nullable;
 
 /** Moves the position of a stored session: to now, to skip waiting messages, or to a time, to get some again. */
-public record PositionResource(ClientResource clients, PositionMoves moves) {
+public record PositionResource(ClientResource clients, PositionMoves moves, Host host) {
 
     static final long TO_NOW = Long.MAX_VALUE;
 
@@ -50,7 +51,7 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
     }
 
     /** The time in the body of a request. */
-    static long target(Request request) {
+    long target(Request request) {
         String to = request.body(PositionRequest.class).to();
         if (to == null) {
             throw ApiException.invalid("to", "missing", EXPECTED);
@@ -76,14 +77,14 @@ public record PositionResource(ClientResource clients, PositionMoves moves) {
     }
 
     /** A time in the future would skip all messages, as {@code now} does. */
-    private static Instant time(String text) {
+    private Instant time(String text) {
         Instant time;
         try {
             time = Json.time(text);
         } catch (DateTimeException e) {
             throw ApiException.invalid("to", text, EXPECTED);
         }
-        if (time.isAfter(Instant.now().plus(CLOCK_DIFFERENCE))) {
+        if (time.isAfter(host.instant().plus(CLOCK_DIFFERENCE))) {
             throw ApiException.invalid("to", text, EXPECTED);
         }
         return time;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.google.gson.JsonElement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,7 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
-public record PublishResource(Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic) {
+public record PublishResource(Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic, Host host) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -72,7 +73,7 @@ public record PublishResource(Publisher publisher, PublishChecks checks, Publish
                 throw ApiException.invalid(name, value, "the parameter topic too, or this one in the JSON body");
             }
         }
-        return request.body(PublishRequest.class).message(directTopic, System.currentTimeMillis());
+        return request.body(PublishRequest.class).message(directTopic, host.millis());
     }
 
     /** The body is the payload, and the query has everything else. */
@@ -124,7 +125,7 @@ public record PublishResource(Publisher publisher, PublishChecks checks, Publish
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
                     Message message =
-                            Json.convert(wanted, PublishRequest.class).message(directTopic, System.currentTimeMillis());
+                            Json.convert(wanted, PublishRequest.class).message(directTopic, host.millis());
                     checks.check(message, request);
                     CompletionStage<?> earlier = awaited.get(message.topic());
                     CompletionStage<Published> published = earlier == null

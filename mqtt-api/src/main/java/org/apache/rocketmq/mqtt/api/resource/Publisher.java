@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Publisher {
 
+    private final Host host;
     private final PublishStore store;
     private final MessageArchive archive;
     private final TopicActivity activity;
     private final Timetable delayed;
-    private final RecentKeys recent = new RecentKeys();
+    private final RecentKeys recent;
 
     /** @param id finds the message */
     record Published(String id, String topic) {}
@@ -40,8 +42,8 @@ public final class Publisher {
     private record RequestAttempt(String key, boolean mayBeStored, long receivedAt, AtomicBoolean isNew)
             implements PublishStore.Attempt {
 
-        RequestAttempt(String key, boolean mayBeStored) {
-            this(key, mayBeStored, System.nanoTime(), new AtomicBoolean());
+        RequestAttempt(String key, boolean mayBeStored, long receivedAt) {
+            this(key, mayBeStored, receivedAt, new AtomicBoolean());
         }
 
         @Override
@@ -59,9 +61,10 @@ public final class Publisher {
         public void finished() {}
     }
 
-    public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity, Timetable delayed) {
+    public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity, Timetable delayed, Host host) {
+        this.host = host;
         this.delayed = delayed;
-        this.store = store;
+        this.store = store; this.recent = new RecentKeys(host);
         this.archive = archive;
         this.activity = activity;
     }
@@ -80,11 +83,11 @@ public final class Publisher {
     Planned plan(Message message, Request request, @Nullable String key) {
         Person author = PublishChecks.authorOf(request);
         if (key == null) {
-            String random = "api-" + UUID.randomUUID();
+            String random = "api-" + host.newUuid();
             Published published = published(message, random);
             return new Planned(
                     published,
-                    () -> store(message, new RequestAttempt(random, false), author)
+                    () -> store(message, new RequestAttempt(random, false, host.nanos()), author)
                             .thenApply(done -> published));
         }
         String unique = String.join(
@@ -102,7 +105,7 @@ public final class Publisher {
 
     private CompletionStage<Void> store(Message message, RequestAttempt attempt, @Nullable Person author) {
         activity.add(DelayedTopic.targetOf(message.topic()), null);
-        return store.store(message, new Origin.Backend(System.currentTimeMillis(), false), attempt, null, author);
+        return store.store(message, new Origin.Backend(host.millis(), false), attempt, null, author);
     }
 
     /** Does not retain a message again that is stored: a later one may have replaced it since. */
@@ -129,7 +132,7 @@ public final class Publisher {
     private CompletionStage<Published> appendOnce(
             Message message, String key, Fingerprint wanted, @Nullable Person author) {
         Published published = published(message, key);
-        RequestAttempt attempt = new RequestAttempt(key, true);
+        RequestAttempt attempt = new RequestAttempt(key, true, host.nanos());
         return store(message, attempt, author)
                 .thenCompose(done -> attempt.isNew.get()
                         ? CompletableFuture.completedStage(published)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.concurrent.Future;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,13 +19,13 @@ import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
  */
 final class RecentKeys {
 
-    /** Runs a task when the brokers have indexed what they have stored until now. */
-    private static final Executor INDEXED =
-            CompletableFuture.delayedExecutor(MessageResource.INDEX_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+    private final Host host;
 
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
 
     private record Attempt(Fingerprint message, CompletableFuture<Published> result) {}
+
+RecentKeys(Host host) { this.host = host; }
 
     /**
      * Stores a message, or returns the result of an equal request.
@@ -54,7 +56,7 @@ final class RecentKeys {
                 .whenComplete((published, fault) -> {
                     if (fault == null) {
                         attempt.result.complete(published);
-                        INDEXED.execute(() -> attempts.remove(key, attempt));
+                        Future<?> unusedTimer = host.after(MessageResource.INDEX_LAG, () -> attempts.remove(key, attempt));
                     } else {
                         attempts.remove(key, attempt);
                         attempt.result.completeExceptionally(fault);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ public final class RefusalResource {
 
     private static final int MAX_LENGTH = 100_000;
 
+    private final Host host;
     private final Operation<Question, Part> find;
 
     /**
@@ -51,6 +53,7 @@ public final class RefusalResource {
     private record Kind(@Nullable String client, String address, String reason) {}
 
     public RefusalResource(Refusals refusals, GatewayCalls calls) {
+host = calls.host();
         String self = calls.nodes().self();
         find = calls.define(
                 "history.refusals",
@@ -72,7 +75,7 @@ public final class RefusalResource {
             Request.parse("address", address, Network::parse, "an IP address or a network");
         }
         Instant since = client == null && address == null
-                ? Instant.now().minusSeconds(Contract.attention("recentSeconds"))
+                ? host.instant().minusSeconds(Contract.attention("recentSeconds"))
                 : Instant.EPOCH;
         return find(new Question(client, address, since, request.limit()));
     }

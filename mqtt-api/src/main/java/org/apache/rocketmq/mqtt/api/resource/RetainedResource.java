@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,7 +27,7 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.jspecify.annotations.Nullable;
 
 /** Retained messages. Changes have no effect on present subscribers. */
-public record RetainedResource(RetainedStore store, MessageArchive archive, PublishChecks checks) {
+public record RetainedResource(RetainedStore store, MessageArchive archive, PublishChecks checks, Host host) {
 
     /** Weight of the messages that are read at once. */
     private static final int PAGE_BYTES = 1 << 20;
@@ -137,14 +138,14 @@ public record RetainedResource(RetainedStore store, MessageArchive archive, Publ
     }
 
     /** An expired message would delete the present one. */
-    private static Message requireUnexpired(Message message) {
+    private Message requireUnexpired(Message message) {
         long expiresAt = message.properties().expiresAtMillis();
-        Request.requireFuture("expiresAt", expiresAt == 0 ? null : Instant.ofEpochMilli(expiresAt));
+        Request.requireFuture("expiresAt", expiresAt == 0 ? null : Instant.ofEpochMilli(expiresAt), host);
         return message;
     }
 
     private CompletionStage<Long> put(Message message) {
-        return store.put(message, new Origin.Backend(System.currentTimeMillis()));
+        return store.put(message, new Origin.Backend(host.millis()));
     }
 
     /** Returns the deleted message, so that it can be restored. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.util.concurrent.Future;
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,7 @@ public final class SubscriptionResource {
     /** A browser that is closed does not end its subscription. */
     private static final int MAX_UNREAD_SECONDS = 120;
 
+    private final Host host;
     private final GatewayCalls calls;
     private final RouteTable routeTable;
     private final LightQueues queues;
@@ -70,9 +74,9 @@ public final class SubscriptionResource {
     private static final class Open {
         final Subscription description;
         final LiveSubscription subscription;
-        volatile long readAtMillis = System.currentTimeMillis();
+        volatile long readAtMillis;
 
-        Open(Subscription description, LiveSubscription subscription) {
+        Open(Subscription description, LiveSubscription subscription, long nowMillis) { readAtMillis = nowMillis;
             this.description = description;
             this.subscription = subscription;
         }
@@ -84,6 +88,7 @@ public final class SubscriptionResource {
     }
 
     public SubscriptionResource(GatewayCalls calls, RouteTable routeTable, LightQueues queues) {
+host = calls.host();
         this.calls = calls;
         this.routeTable = routeTable;
         this.queues = queues;
@@ -114,7 +119,7 @@ public final class SubscriptionResource {
                     "subscriptions of this gateway: " + MAX_OPEN + " (expected: fewer; end one, or wait two minutes)");
         }
         return CompletableFuture.completedFuture(filter)
-                .thenCompose(wanted -> LiveSubscription.open(wanted, routeTable, queues, System::currentTimeMillis))
+                .thenCompose(wanted -> LiveSubscription.open(wanted, routeTable, queues, host::millis))
                 .whenComplete((opened, fault) -> {
                     if (fault != null) {
                         free.release();
@@ -134,22 +139,21 @@ public final class SubscriptionResource {
     }
 
     private Subscription add(LiveSubscription opened, int seconds) {
-        String id = UUID.randomUUID() + "." + calls.nodes().self();
+        String id = host.newUuid() + "." + calls.nodes().self();
         Subscription description =
-                new Subscription(id, opened.filter().value(), Instant.now().plusSeconds(seconds));
-        open.put(id, new Open(description, opened));
+                new Subscription(id, opened.filter().value(), host.instant().plusSeconds(seconds));
+        open.put(id, new Open(description, opened, host.millis()));
         closeWhenOver(id);
         return description;
     }
 
     private void closeWhenOver(String id) {
-        CompletableFuture.delayedExecutor(MAX_UNREAD_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                .execute(() -> {
+        Future<?> unused = host.after(Duration.ofSeconds(MAX_UNREAD_SECONDS), () -> {
                     Open found = open.get(id);
                     if (found == null) {
                         return;
                     }
-                    if (found.isOver(System.currentTimeMillis())) {
+                    if (found.isOver(host.millis())) {
                         close(id);
                     } else {
                         closeWhenOver(id);
@@ -202,10 +206,10 @@ public final class SubscriptionResource {
 
     private CompletionStage<ReceivedPage> read(ReadRequest request) {
         Open found = open.get(request.id());
-        if (found == null || found.isOver(System.currentTimeMillis())) {
+        if (found == null || found.isOver(host.millis())) {
             return CompletableFuture.completedStage(new ReceivedPage(List.of(), 0, null));
         }
-        found.readAtMillis = System.currentTimeMillis();
+        found.readAtMillis = host.millis();
         ReceivedMessages.Page page = found.subscription.received().readAfter(request.after());
         return CompletableFuture.completedStage(new ReceivedPage(
                 page.messages().stream().map(SubscriptionResource::view).toList(),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ public final class SystemResource {
     /** The page is needed most while the metadata is down. */
     private static final int METADATA_SECONDS = 2;
 
+    private final Host host;
     private final SystemSource source;
     private final ChartRecorder charts;
     private final Operation<NoDetails, Part> describe;
@@ -73,6 +76,7 @@ public final class SystemResource {
             List<Unreached> unreached) {}
 
     public SystemResource(SystemSource source, ChartRecorder charts, GatewayCalls calls) {
+host = calls.host();
         this.source = source;
         this.charts = charts;
         String self = calls.nodes().self();
@@ -94,9 +98,7 @@ public final class SystemResource {
     }
 
     private CompletionStage<Cluster> show() {
-        CompletionStage<Optional<List<Member>>> members = CompletableFuture.completedFuture(source)
-                .thenCompose(SystemSource::members)
-                .orTimeout(METADATA_SECONDS, TimeUnit.SECONDS)
+        CompletionStage<Optional<List<Member>>> members = host.within(Duration.ofSeconds(METADATA_SECONDS), CompletableFuture.completedFuture(source).thenCompose(SystemSource::members))
                 .handle((known, fault) -> Optional.ofNullable(known));
         return describe.askAll(new NoDetails()).thenCombine(members, this::cluster);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.time.InstantSource;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +30,9 @@ public final class Texts {
     private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\}");
 
     private final Map<String, Language> read = new ConcurrentHashMap<>();
+private final InstantSource clock;
+
+public Texts(InstantSource clock) { this.clock = clock; }
 
     /** The language that a request names; English by default. */
     Language of(Request request) {
@@ -36,18 +40,18 @@ public final class Texts {
         if (!LANGUAGES.contains(name)) {
             throw ApiException.invalidText("language", name, String.join(" or ", LANGUAGES));
         }
-        return read.computeIfAbsent(name, Texts::load);
+        return read.computeIfAbsent(name, this::load);
     }
 
-    static Language load(String name) {
+    private Language load(String name) {
         try (InputStream in = Objects.requireNonNull(Texts.class.getResourceAsStream(FOLDER + name + ".json"))) {
-            return new Language(Json.read(in.readAllBytes(), JsonObject.class));
+            return new Language(Json.read(in.readAllBytes(), JsonObject.class), clock);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    record Language(JsonObject catalog) {
+    record Language(JsonObject catalog, InstantSource clock) {
 
         String text(String key) {
             return text(key, Map.of());
@@ -79,7 +83,7 @@ public final class Texts {
 
         /** The time since a moment, in its largest unit. */
         String since(Instant moment) {
-            Duration time = Duration.between(moment, Instant.now());
+            Duration time = Duration.between(moment, clock.instant());
             if (time.toDays() > 0) {
                 return text("duration.days", Map.of("n", time.toDays()));
             } else if (time.toHours() > 0) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ public final class TraceResource {
     /** An answer of a gateway has at most 1 MB. */
     private static final int MAX_STEPS = 500;
 
+    private final Host host;
     private final Traces traces;
     private final String self;
     private final Operation<Trace, Done> start;
@@ -94,6 +96,7 @@ public final class TraceResource {
     record DeletedTrace(String name, List<Unreached> unreached) {}
 
     public TraceResource(Traces traces, GatewayCalls calls) {
+host = calls.host();
         this.traces = traces;
         this.self = calls.nodes().self();
         start = calls.define("traces.start", Trace.class, Done.class, trace -> {
@@ -187,7 +190,7 @@ public final class TraceResource {
 
     private CompletionStage<StartedTrace> start(Request request) {
         TraceRequest wanted = request.body(TraceRequest.class);
-        Instant now = Instant.now();
+        Instant now = host.instant();
         Instant until = wanted.until() == null ? now.plus(USUAL) : wanted.until();
         if (!until.isAfter(now) || until.isAfter(now.plus(LONGEST))) {
             throw ApiException.invalid("until", until, "a time in the next " + LONGEST.toHours() + " hours");

@@ -45,7 +45,7 @@ public final class UserResource {
     private final UserList list;
 
     /** They hash passwords and read the file, and end when they are idle. */
-    private final Executor threads = DaemonThreads.pool("mqtt-api-users", 2, MAX_WAITING);
+    private final Executor threads;
 
     record UserRequest(@Nullable String password, @Nullable Boolean scram) {}
 
@@ -76,7 +76,7 @@ public final class UserResource {
             AccessStore store,
             AccessBarrier barrier,
             UpgradeFiles upgradeFiles,
-            GatewayCalls calls) {
+            GatewayCalls calls) { threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
         this.source = source;
         this.store = store;
         this.barrier = barrier;

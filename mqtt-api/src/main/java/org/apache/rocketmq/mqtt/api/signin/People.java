@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.signin;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -17,16 +18,15 @@ public final class People {
     /** For each way. Further requests are answered with 503. */
     private static final int MAX_WAITING = 32;
 
-    private final ExecutorService hashes = DaemonThreads.pool("mqtt-sign-in-password", 1, MAX_WAITING);
-    private final ExecutorService requests = DaemonThreads.pool("mqtt-sign-in-provider", 4, MAX_WAITING);
+    
     private final Operators operators;
     private final Passwords passwords;
     private final Optional<ProviderSignIn> provider;
 
-    public People(AccessFeed feed, SignInSettings settings, PasswordHashing hashing, InstantSource clock) {
+    public People(AccessFeed feed, SignInSettings settings, PasswordHashing hashing, InstantSource clock, Host host) { ExecutorService hashes = host.newPool("mqtt-sign-in-password", 1, MAX_WAITING); ExecutorService requests = host.newPool("mqtt-sign-in-provider", 4, MAX_WAITING);
         operators = new Operators(feed, clock, settings.duration());
         passwords = new Passwords(operators, hashing, new GuessLimit(clock), hashes);
-        provider = settings.provider().map(each -> new ProviderSignIn(each, operators, requests));
+        provider = settings.provider().map(each -> new ProviderSignIn(each, operators, requests, host));
     }
 
     public Operators operators() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.signin;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
 import com.nimbusds.jose.proc.BadJOSEException;
@@ -42,7 +43,7 @@ public final class ProviderSignIn {
     private final SignInSettings.Provider settings;
     private final Operators operators;
     private final Executor threads;
-    private final LogThrottle failures = LogThrottle.everyTenSeconds(System::nanoTime);
+    private final LogThrottle failures;
     private volatile @Nullable OpenIdClient known;
 
     /** @param attempt a secret that the browser keeps until it returns from the URL */
@@ -53,7 +54,7 @@ public final class ProviderSignIn {
         T ask(OpenIdClient client) throws IOException, GeneralException, BadJOSEException, JOSEException;
     }
 
-    ProviderSignIn(SignInSettings.Provider settings, Operators operators, Executor threads) {
+    ProviderSignIn(SignInSettings.Provider settings, Operators operators, Executor threads, Host host) { failures = LogThrottle.everyTenSeconds(host::nanos);
         this.settings = settings;
         this.operators = operators;
         this.threads = threads;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.subscription;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -26,16 +27,20 @@ import org.slf4j.LoggerFactory;
 public final class Waits {
     private static final Logger LOG = LoggerFactory.getLogger(Waits.class);
 
+    private final Host host;
     private final RouteTable routes;
     private final LightQueues queues;
     private final Map<TopicFilter, Watched> byFilter = new ConcurrentHashMap<>();
 
-    private record Waiter(Predicate<Message> isAwaited, CompletableFuture<Optional<Message>> result) {}
+    private record Waiter(Predicate<Message> isAwaited, CompletableFuture<Optional<Message>> result) {
+/** Takes no later message away from other requests. */
+Optional<Message> giveUp() { result.complete(Optional.empty()); return result.join(); } }
 
     /** @param waiters the oldest first */
     private record Watched(CompletableFuture<FilterWatch> watch, Queue<Waiter> waiters) {}
 
-    public Waits(RouteTable routes, LightQueues queues) {
+    public Waits(RouteTable routes, LightQueues queues, Host host) {
+        this.host = host;
         this.routes = routes;
         this.queues = queues;
     }
@@ -62,8 +67,7 @@ public final class Waits {
         }
         return watched.watch
                 .thenCompose(open -> cause.get())
-                .thenCompose(done -> waiter.result
-                        .completeOnTimeout(Optional.empty(), timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(done -> host.within(timeout, waiter.result).exceptionally(late -> waiter.giveUp())
                         .thenApply(message -> new Outcome<>(done, message)))
                 .whenComplete((outcome, fault) -> leave(filter, watched, waiter));
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.chart;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -40,7 +41,7 @@ final class ChartRecorderTest {
                             ? CompletableFuture.failedStage(new IOException("no answer"))
                             : CompletableFuture.completedStage(
                                     new Reading(name, startedAt, now, connections, 0, received, 0, 0, 0, 0, 0)),
-                    new GatewayCalls(member, member, Runnable::run),
+                    new GatewayCalls(member, member, Runnable::run, Host.system()),
                     Runnable::run,
                     () -> now);
         }

@@ -60,7 +60,7 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed());
+                ApiPorts.Devices.missing().delayed(), Host.system());
     }
 
     private static Message message(String payload, Qos qos, boolean retain) {
@@ -120,10 +120,10 @@ final class PublisherTest {
         PublishWaits waits = new PublishWaits(
                 publisher,
                 checks,
-                new Waits(new InMemoryRoutes(), new InMemoryMessageStore(new InMemoryRoutes())),
-                new AnswerTopics(retained),
+                new Waits(new InMemoryRoutes(), new InMemoryMessageStore(new InMemoryRoutes()), Host.system()),
+                new AnswerTopics(retained, Host.system()),
                 id -> CompletableFuture.completedStage(List.of()));
-        CompletionStage<?> answer = new PublishResource(publisher, checks, waits, "direct")
+        CompletionStage<?> answer = new PublishResource(publisher, checks, waits, "direct", Host.system())
                 .routes()
                 .get(1)
                 .handler()
@@ -154,7 +154,7 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, away, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed());
+                ApiPorts.Devices.missing().delayed(), Host.system());
 
         assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();
         assertThat(rocketMq.stored()).isEmpty();
