@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.time.Duration;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -42,18 +43,18 @@ final class AccessControl {
     private AccessControl() {}
 
     /** Returns when all followers of the feed have their rows. @throws StartException if the metadata does not answer */
-    static void load(AccessFeed feed, Settings settings) {
+    static void load(AccessFeed feed, Settings settings, Host host) {
         Launch.step("users, rules and tokens");
-        long deadline = System.nanoTime() + settings.metadata().patience().toNanos();
+        long deadline = host.nanos() + settings.metadata().patience().toNanos();
         while (true) {
             try {
-                feed.catchUp().toCompletableFuture().join();
+                host.join(feed.catchUp());
                 return;
             } catch (CompletionException e) {
-                if (System.nanoTime() - deadline > 0) {
+                if (host.nanos() - deadline > 0) {
                     throw StartException.unreachable("users, rules and tokens cannot be read: " + e.getCause(), e);
                 }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(AccessFeed.CHECK_MILLIS));
+                Launch.pause(host, Duration.ofMillis(AccessFeed.CHECK_MILLIS));
             }
         }
     }
@@ -70,15 +71,15 @@ final class AccessControl {
 
     /** The caller closes the chain. @throws ConfigurationException if a class of the user cannot be used */
     static AuthenticatorChain authenticators(
-            AccessSettings access, AccessFeed feed, Consumer<Predicate<String>> onUsersChanged, Meters meters) {
+            AccessSettings access, AccessFeed feed, Consumer<Predicate<String>> onUsersChanged, Meters meters, Host host) {
         StoredUsers stored = StoredUsers.of(feed, onUsersChanged);
-        AuthenticatorChain chain = new AuthenticatorChain(Host.system(), meters, feed::whenCurrent);
+        AuthenticatorChain chain = new AuthenticatorChain(host, meters, feed::whenCurrent);
         // reads changed files of the authenticators, which may block
-        ThreadScheduler scheduler = chain.own(new ThreadScheduler("mqtt-auth-files"));
+        ThreadScheduler scheduler = chain.own(host.newScheduler("mqtt-auth-files"));
         try {
             for (int i = 0; i < access.methods().size(); i++) {
                 boolean isLast = i == access.methods().size() - 1;
-                add(access.methods().get(i), isLast, stored, chain, scheduler, meters);
+                add(access.methods().get(i), isLast, stored, chain, scheduler, meters, host);
             }
             return chain;
         } catch (RuntimeException e) {
@@ -93,20 +94,20 @@ final class AccessControl {
             StoredUsers stored,
             AuthenticatorChain chain,
             Scheduler scheduler,
-            Meters meters) {
+            Meters meters, Host host) {
         if (method instanceof AccessSettings.Hmac hmac) {
             chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
         } else if (method instanceof AccessSettings.Users users) {
             chain.then(
                     "file",
-                    new FileAuthenticator(Host.system(), users.settings(), stored, isLast, scheduler, meters),
+                    new FileAuthenticator(host, users.settings(), stored, isLast, scheduler, meters),
                     true);
         } else if (method instanceof AccessSettings.Jwt jwt) {
-            chain.then("jwt", new JwtAuthenticator(Host.system(), jwt.settings(), scheduler, meters), true);
+            chain.then("jwt", new JwtAuthenticator(host, jwt.settings(), scheduler, meters), true);
         } else if (method instanceof AccessSettings.Certificate certificate) {
-            chain.then("x509", new X509Authenticator(certificate.name(), certificate.as(), Host.system()), false);
+            chain.then("x509", new X509Authenticator(certificate.name(), certificate.as(), host), false);
         } else if (method instanceof AccessSettings.Http http) {
-            chain.then("http", new HttpAuthenticator(Host.system(), http.settings(), meters), true);
+            chain.then("http", new HttpAuthenticator(host, http.settings(), meters), true);
         } else if (method instanceof AccessSettings.Own own) {
             chain.then("plugin", Plugin.load(own, Authenticator.class), false);
         } else if (method instanceof AccessSettings.Anonymous) {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
@@ -83,7 +86,7 @@ final class DeviceFeatures {
 
         ReplyProofs replies = new ReplyProofs(() -> parts.gateways.nodes().allSupport(Feature.FLEETS), parts.host);
         LateChecks rights = new LateChecks(
-                new Permissions(Host.system(), limits, access.authorizer(), replies, access.events(), parts.meters),
+                new Permissions(parts.host, limits, access.authorizer(), replies, access.events(), parts.meters),
                 access.authenticator(),
                 parts.meters);
         Receipts none = DevicePorts.NONE.receipts();
@@ -158,11 +161,13 @@ final class DeviceFeatures {
     }
 
     /** To be called once, when the server has started. */
-    void serve(MqttServer server) {
+    void serve(MqttServer server) { serve(server, forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host)); }
+
+void serve(MqttServer server, Function<Forward, ForwardTarget> targets) {
         Forwarding forwarding = server.forward(
                 forwards,
                 parts.gateways.duties(),
-                forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host));
+                targets);
         served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
         CompletionStage<Void> unusedFirst = forwarding.reload();
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,12 +28,12 @@ import org.slf4j.LoggerFactory;
  * other process uses them. The launcher opens and closes it.
  */
 record DurableState(
-        String nodeName, DataFolder nodeFolder, @Nullable DataFolder memberFolder, Metadata metadata)
+        String nodeName, DataFolder nodeFolder, @Nullable DataFolder memberFolder, Metadata metadata, Host host)
         implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DurableState.class);
 
-    private static final long LEAVE_SECONDS = 3;
+    private static final Duration LEAVE_LIMIT = Duration.ofSeconds(3);
 
     /**
      * Returns when the metadata is ready.
@@ -38,39 +41,38 @@ record DurableState(
      * @param bind starts to listen for other gateways; returns the address for them, or an empty text without a cluster
      * @throws StartException if a folder cannot be used, or if the metadata does not answer in time
      */
-    static DurableState open(MetadataChoice choice, UnaryOperator<String> bind, Meters meters, Scheduler scheduler) {
+    static DurableState open(MetadataChoice choice, UnaryOperator<String> bind, Meters meters, Scheduler scheduler, Host host) {
         DataFolder nodeFolder = DataFolder.open(choice.nodeDirectory());
         DataFolder memberFolder = null;
         Metadata metadata = null;
         try {
-            String name = choice.nodeName().isEmpty() ? keptName(nodeFolder) : choice.nodeName();
+            String name = choice.nodeName().isEmpty() ? keptName(nodeFolder, host) : choice.nodeName();
             String peerAddress = bind.apply(name);
             if (choice.isInside()) {
                 memberFolder = DataFolder.open(choice.own().directory());
-                metadata = Metadata.embedded(choice.own(), name, peerAddress, meters, scheduler);
+                metadata = Metadata.embedded(choice.own(), name, peerAddress, meters, scheduler, host);
             } else {
                 metadata = Metadata.remote(
-                        choice.members(),
-                        choice.tls().orElse(null),
+                        new RatisNetwork(choice.tls().orElse(null), scheduler, host), choice.members(),
                         name,
                         peerAddress,
                         choice.own().timing(),
                         meters,
-                        scheduler);
+                        scheduler, host);
             }
-            metadata.stayCompatibleWith(choice.compatibleWith());
-            metadata.onFailure(Launch::broken);
-            Launch.step(where(choice));
-            metadata.start(choice.patience());
+            start(metadata, choice);
             LOG.info("node={} {}", name, metadata.status());
-            return new DurableState(name, nodeFolder, memberFolder, metadata);
+            return new DurableState(name, nodeFolder, memberFolder, metadata, host);
         } catch (IOException | InterruptedException | RuntimeException e) {
             release(metadata, memberFolder, nodeFolder);
             throw failure(e, choice, metadata != null);
         }
     }
 
-    private static StartException failure(Exception e, MetadataChoice choice, boolean isOpen) {
+    static void start(Metadata metadata, MetadataChoice choice) throws IOException, InterruptedException {
+metadata.stayCompatibleWith(choice.compatibleWith()); metadata.onFailure(Launch::broken); Launch.step(where(choice)); metadata.start(choice.patience()); }
+
+private static StartException failure(Exception e, MetadataChoice choice, boolean isOpen) {
         if (e instanceof IOException fault) {
             return StartException.metadata(choice.own().directory(), fault);
         }
@@ -90,7 +92,7 @@ record DurableState(
     }
 
     /** The name from the last start, or a new unique name. */
-    private static String keptName(DataFolder folder) throws IOException {
+    private static String keptName(DataFolder folder, Host host) throws IOException {
         Path file = folder.path().resolve("name");
         if (Files.exists(file)) {
             String name = Files.readString(file).strip();
@@ -99,20 +101,19 @@ record DurableState(
             }
             return name;
         }
-        String made = "gateway-" + UUID.randomUUID();
+        String made = "gateway-" + host.newUuid();
         AtomicFile.write(file, (made + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
         return made;
     }
 
     /** Tells the metadata that this gateway stops. Otherwise the others would wait until its lease expires. */
-    private void leave() {
+    static void leave(Metadata metadata, Host host) {
         try {
-            metadata.nodes().leave().toCompletableFuture().get(LEAVE_SECONDS, TimeUnit.SECONDS);
+            host.await(metadata.nodes().leave(), LEAVE_LIMIT);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "node={} could not sign off from the metadata: the others wait until its lease expires",
-                    nodeName,
-                    e);
+                    metadata.nodes().self(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -120,8 +121,7 @@ record DurableState(
 
     @Override
     public void close() {
-        leave();
-        release(metadata, memberFolder, nodeFolder);
+        leave(metadata, host); release(metadata, memberFolder, nodeFolder);
     }
 
     private static void release(@Nullable Metadata metadata, @Nullable DataFolder memberFolder, DataFolder nodeFolder) {

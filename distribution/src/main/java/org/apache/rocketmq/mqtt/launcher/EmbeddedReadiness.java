@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,21 +14,21 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class EmbeddedReadiness {
 
-    private static final long PAUSE_MILLIS = 5;
+    private static final Duration PAUSE = Duration.ofMillis(5);
 
     private EmbeddedReadiness() {}
 
     /** @param file the embedded RocketMQ writes it when it is ready */
-    static void await(Path file, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    static void await(Path file, Duration patience, Host host) {
+        long deadline = host.nanos() + patience.toNanos();
         while (Files.notExists(file)) {
-            if (System.nanoTime() - deadline > 0) {
+            if (host.nanos() - deadline > 0) {
                 throw StartException.unreachable(
                         "the embedded RocketMQ was not ready after " + patience.toMillis()
                                 + " ms (MQTT_NAME_SERVER_TIMEOUT_MS)",
                         null);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
+            Launch.pause(host, PAUSE);
         }
     }
 }

@@ -38,12 +38,12 @@ public final class FrontMain implements Launch.Part {
     private final ThreadScheduler scheduler;
 
     private FrontMain(FrontProcessSettings settings, PrometheusMeters meters) {
-        ConnectSettings clients = settings.front().clients();
+        Host host = Host.system(); ConnectSettings clients = settings.front().clients();
         this.settings = settings;
         this.meters = meters;
-        this.front = new Front(Host.system(), Network.system(), settings.front(), meters);
+        this.front = new Front(host, Network.system(), settings.front(), meters);
         this.readiness =
-                new FrontReadiness(front::readyGateways, clients.restarts().moveTimeout(), System::nanoTime);
+                new FrontReadiness(front::readyGateways, clients.restarts().moveTimeout(), host::nanos);
         try {
             Listening.start(front::start, front::addresses, clients.listeners(), settings.listen());
             this.urls = clients.listeners().stream()
@@ -54,7 +54,7 @@ public final class FrontMain implements Launch.Part {
             front.close();
             throw e;
         }
-        this.scheduler = new ThreadScheduler("mqtt-scheduler");
+        this.scheduler = host.newScheduler("mqtt-scheduler");
         Scheduler.RepeatingTask unused = scheduler.every(CHECK_MILLIS, readiness::check);
     }
 

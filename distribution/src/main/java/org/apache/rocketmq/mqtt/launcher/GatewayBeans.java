@@ -99,6 +99,10 @@ class GatewayBeans {
         return Host.system();
     }
 
+@Bean Network network() { return Network.system(); }
+
+@Bean BrokerNetwork brokerNetwork() { return BrokerNetwork.system(); }
+
     @Bean(destroyMethod = "close")
     PrometheusMeters prometheus() {
         return new PrometheusMeters();
@@ -122,13 +126,13 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    Peering peering(Settings settings, Meters meters) {
-        return new Peering(settings, meters);
+    Peering peering(Settings settings, Meters meters, Host host, Network network) {
+        return new Peering(settings, meters, host, network);
     }
 
     @Bean(destroyMethod = "close")
-    DurableState durableState(Settings settings, Peering peering, Meters meters, ThreadScheduler scheduler) {
-        return DurableState.open(settings.metadata(), peering::bind, meters, scheduler);
+    DurableState durableState(Settings settings, Peering peering, Meters meters, ThreadScheduler scheduler, Host host) {
+        return DurableState.open(settings.metadata(), peering::bind, meters, scheduler, host);
     }
 
     @Bean(destroyMethod = "")
@@ -172,7 +176,7 @@ class GatewayBeans {
 
     @Bean(destroyMethod = "close")
     PasswdRelay passwdRelay(Settings settings, DurableState durableState, AccessFeed accessFeed, Host host) throws IOException {
-        AccessControl.load(accessFeed, settings);
+        AccessControl.load(accessFeed, settings, host);
         return new PasswdRelay(
                 PasswdRequests.of(durableState.nodeFolder().path()),
                 AccessControl.usersFile(settings.access()),
@@ -195,24 +199,24 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    AuthenticatorChain authenticator(Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters) {
+    AuthenticatorChain authenticator(Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, Host host) {
         Launch.step("the authenticators");
         return AccessControl.authenticators(
                 settings.access(),
                 accessFeed,
                 names -> stage.accessChanges().ifPresent(live -> live.usersChanged(names)),
-                meters);
+                meters, host);
     }
 
     @Bean // closed too, if it is a class of the user that can be closed
     Authorizer authorizer(
-            Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, ThreadScheduler scheduler) {
+            Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, ThreadScheduler scheduler, Host host) {
         Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(() -> stage.accessChanges().ifPresent(AccessChanges::rulesChanged));
         }
         AccessControl.load(
-                accessFeed, settings); // due wills and delayed messages are checked before the listeners open
+                accessFeed, settings, host); // due wills and delayed messages are checked before the listeners open
         return authorizer;
     }
 
@@ -222,8 +226,8 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    ClientLoops clientLoops(Settings settings) {
-        return new ClientLoops(Host.system(), Network.system(), settings.connect());
+    ClientLoops clientLoops(Settings settings, Host host, Network network) {
+        return new ClientLoops(host, network, settings.connect());
     }
 
     /** Null if {@code storeClass} replaces RocketMQ. */
@@ -240,18 +244,18 @@ class GatewayBeans {
             PauseDetector stalls,
             Traces traces,
             Metadata metadata,
-            Meters meters) {
+            Meters meters, Host host, BrokerNetwork brokerNetwork) {
         if (settings.ownStore().isPresent()) {
             return null;
         }
         DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
-        DataServer server = new DataServer(settings.store(), stored, scheduler, stalls, traces, meters);
+        DataServer server = new DataServer(host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
-        settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout()));
+        settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout(), host));
         try {
             server.start(settings.nameServerTimeout());
         } catch (GatewayException e) {
@@ -563,9 +567,9 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
             Bookmarks bookmarks,
             Metadata metadata,
             AccessFeed accessFeed,
-            WarmUp warmUp) {
+            WarmUp warmUp, Host host) {
         warmUp.await();
-        AccessControl.load(accessFeed, settings);
+        AccessControl.load(accessFeed, settings, host);
         MqttServer server = new MqttServer(
                 settings.connect(),
                 ports,
@@ -583,7 +587,7 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
         if (!forAmqp.isEmpty()) {
             AmqpSettings amqp = new AmqpSettings(
                     settings.amqp().maxQueues(), settings.amqp().consumerTimeout(), Version.text());
-            server.serve(forAmqp, new AmqpProtocol(Host.system(), amqp, bookmarks, metadata.clients(), ports.meters()));
+            server.serve(forAmqp, new AmqpProtocol(host, amqp, bookmarks, metadata.clients(), ports.meters()));
         }
         Listening.start(server, settings);
         return server;

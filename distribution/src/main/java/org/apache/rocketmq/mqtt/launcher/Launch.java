@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +110,10 @@ final class Launch {
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Prints what the start waits for next. The scripts show the last of these lines if the start takes too long. */
+    /** Blocks the start before it tries something again. */
+static void pause(Host host, Duration time) { try { host.sleep(time); } catch (InterruptedException e) { Thread.currentThread().interrupt(); throw StartException.unreachable("the start was interrupted", e); } }
+
+/** Prints what the start waits for next. The scripts show the last of these lines if the start takes too long. */
     static void step(String waitingFor) {
         if (ownsProcess) {
             System.out.println("starting: " + waitingFor);

@@ -20,10 +20,10 @@ final class Peering implements AutoCloseable {
     private final Settings settings;
     private final @Nullable PeerConnections links;
 
-    Peering(Settings settings, Meters meters) {
+    Peering(Settings settings, Meters meters, Host host, Network network) {
         this.settings = settings;
         this.links = settings.peers()
-                .map(set -> new PeerConnections(Host.system(), Network.system(), set, meters))
+                .map(set -> new PeerConnections(host, network, set, meters))
                 .orElse(null);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -84,7 +85,7 @@ final class FrontStartTest {
                         Settings.load(NO_FILES, NO_FILES, keys).access(),
                         new MemoryAccessStore().newFeed(),
                         names -> {},
-                        meters)) {
+                        meters, Host.system())) {
             Authenticator.Verdict verdict = chain.authenticate(
                             new Authenticator.Credentials(new ClientId("device"), null, null, address))
                     .toCompletableFuture()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -107,7 +108,7 @@ final class PluginTest {
 
         try (ThreadScheduler scheduler = new ThreadScheduler("plugin-test")) {
             assertThat(exitStatus(() -> AccessControl.authenticators(
-                            access, new MemoryAccessStore().newFeed(), names -> {}, new CountingMeters())))
+                            access, new MemoryAccessStore().newFeed(), names -> {}, new CountingMeters(), Host.system())))
                     .isEqualTo(2);
             assertThat(exitStatus(() -> AccessControl.authorizer(
                             acl, new MemoryAccessStore().newFeed(), scheduler, new CountingMeters())))
