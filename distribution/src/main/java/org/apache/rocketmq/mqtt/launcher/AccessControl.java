@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.time.Duration;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.file.WatchedFiles;
@@ -71,7 +69,11 @@ final class AccessControl {
 
     /** The caller closes the chain. @throws ConfigurationException if a class of the user cannot be used */
     static AuthenticatorChain authenticators(
-            AccessSettings access, AccessFeed feed, Consumer<Predicate<String>> onUsersChanged, Meters meters, Host host) {
+            AccessSettings access,
+            AccessFeed feed,
+            Consumer<Predicate<String>> onUsersChanged,
+            Meters meters,
+            Host host) {
         StoredUsers stored = StoredUsers.of(feed, onUsersChanged);
         AuthenticatorChain chain = new AuthenticatorChain(host, meters, feed::whenCurrent);
         // reads changed files of the authenticators, which may block
@@ -94,14 +96,12 @@ final class AccessControl {
             StoredUsers stored,
             AuthenticatorChain chain,
             Scheduler scheduler,
-            Meters meters, Host host) {
+            Meters meters,
+            Host host) {
         if (method instanceof AccessSettings.Hmac hmac) {
             chain.then("hmac", new HmacAuthenticator(hmac.username(), hmac.secretKey()), true);
         } else if (method instanceof AccessSettings.Users users) {
-            chain.then(
-                    "file",
-                    new FileAuthenticator(host, users.settings(), stored, isLast, scheduler, meters),
-                    true);
+            chain.then("file", new FileAuthenticator(host, users.settings(), stored, isLast, scheduler, meters), true);
         } else if (method instanceof AccessSettings.Jwt jwt) {
             chain.then("jwt", new JwtAuthenticator(host, jwt.settings(), scheduler, meters), true);
         } else if (method instanceof AccessSettings.Certificate certificate) {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
-import java.util.function.Function;
-import org.apache.rocketmq.mqtt.common.internal.Forward;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.ApiPorts;
 import org.apache.rocketmq.mqtt.common.internal.DelayedMessages;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.NamedQueues;
@@ -161,13 +161,12 @@ final class DeviceFeatures {
     }
 
     /** To be called once, when the server has started. */
-    void serve(MqttServer server) { serve(server, forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host)); }
+    void serve(MqttServer server) {
+        serve(server, forward -> new ForwardWebhook(forward, parts.scheduler, parts.meters, parts.host));
+    }
 
-void serve(MqttServer server, Function<Forward, ForwardTarget> targets) {
-        Forwarding forwarding = server.forward(
-                forwards,
-                parts.gateways.duties(),
-                targets);
+    void serve(MqttServer server, Function<Forward, ForwardTarget> targets) {
+        Forwarding forwarding = server.forward(forwards, parts.gateways.duties(), targets);
         served = new Served(forwarding, server.serverSubscriptions(), server.namedQueues());
         CompletionStage<Void> unusedFirst = forwarding.reload();
         Scheduler.RepeatingTask unused = parts.scheduler.every(FORWARD_CHECK_MILLIS, () -> {

@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.UUID;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.file.AtomicFile;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.launcher.config.Settings.MetadataChoice;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
+import org.apache.rocketmq.mqtt.meta.client.RatisNetwork;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +39,8 @@ record DurableState(
      * @param bind starts to listen for other gateways; returns the address for them, or an empty text without a cluster
      * @throws StartException if a folder cannot be used, or if the metadata does not answer in time
      */
-    static DurableState open(MetadataChoice choice, UnaryOperator<String> bind, Meters meters, Scheduler scheduler, Host host) {
+    static DurableState open(
+            MetadataChoice choice, UnaryOperator<String> bind, Meters meters, Scheduler scheduler, Host host) {
         DataFolder nodeFolder = DataFolder.open(choice.nodeDirectory());
         DataFolder memberFolder = null;
         Metadata metadata = null;
@@ -53,12 +52,14 @@ record DurableState(
                 metadata = Metadata.embedded(choice.own(), name, peerAddress, meters, scheduler, host);
             } else {
                 metadata = Metadata.remote(
-                        new RatisNetwork(choice.tls().orElse(null), scheduler, host), choice.members(),
+                        new RatisNetwork(choice.tls().orElse(null), scheduler, host),
+                        choice.members(),
                         name,
                         peerAddress,
                         choice.own().timing(),
                         meters,
-                        scheduler, host);
+                        scheduler,
+                        host);
             }
             start(metadata, choice);
             LOG.info("node={} {}", name, metadata.status());
@@ -70,9 +71,13 @@ record DurableState(
     }
 
     static void start(Metadata metadata, MetadataChoice choice) throws IOException, InterruptedException {
-metadata.stayCompatibleWith(choice.compatibleWith()); metadata.onFailure(Launch::broken); Launch.step(where(choice)); metadata.start(choice.patience()); }
+        metadata.stayCompatibleWith(choice.compatibleWith());
+        metadata.onFailure(Launch::broken);
+        Launch.step(where(choice));
+        metadata.start(choice.patience());
+    }
 
-private static StartException failure(Exception e, MetadataChoice choice, boolean isOpen) {
+    private static StartException failure(Exception e, MetadataChoice choice, boolean isOpen) {
         if (e instanceof IOException fault) {
             return StartException.metadata(choice.own().directory(), fault);
         }
@@ -113,7 +118,8 @@ private static StartException failure(Exception e, MetadataChoice choice, boolea
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
                     "node={} could not sign off from the metadata: the others wait until its lease expires",
-                    metadata.nodes().self(), e);
+                    metadata.nodes().self(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -121,7 +127,8 @@ private static StartException failure(Exception e, MetadataChoice choice, boolea
 
     @Override
     public void close() {
-        leave(metadata, host); release(metadata, memberFolder, nodeFolder);
+        leave(metadata, host);
+        release(metadata, memberFolder, nodeFolder);
     }
 
     private static void release(@Nullable Metadata metadata, @Nullable DataFolder memberFolder, DataFolder nodeFolder) {

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /**
  * Waits for the embedded RocketMQ, which starts at the same time as the gateway. Before it is ready, its port may belong

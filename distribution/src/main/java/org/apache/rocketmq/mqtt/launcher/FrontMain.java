@@ -38,7 +38,8 @@ public final class FrontMain implements Launch.Part {
     private final ThreadScheduler scheduler;
 
     private FrontMain(FrontProcessSettings settings, PrometheusMeters meters) {
-        Host host = Host.system(); ConnectSettings clients = settings.front().clients();
+        Host host = Host.system();
+        ConnectSettings clients = settings.front().clients();
         this.settings = settings;
         this.meters = meters;
         this.front = new Front(host, Network.system(), settings.front(), meters);

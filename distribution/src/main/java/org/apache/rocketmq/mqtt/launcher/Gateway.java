@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
 import org.apache.rocketmq.mqtt.cs.Listener;
 import org.apache.rocketmq.mqtt.cs.Ports;
@@ -31,7 +29,6 @@ public final class Gateway implements Launch.Part {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
-    
 
     private final AnnotationConfigApplicationContext context;
     private final Settings settings;
@@ -80,7 +77,8 @@ public final class Gateway implements Launch.Part {
         }
     }
 
-    private BooleanSupplier watchReadiness() { return context.getBean(GatewayPages.class).watchReadiness(context.getBean("scheduler", ThreadScheduler.class));
+    private BooleanSupplier watchReadiness() {
+        return context.getBean(GatewayPages.class).watchReadiness(context.getBean("scheduler", ThreadScheduler.class));
     }
 
     private static Class<?> extension(String name) {

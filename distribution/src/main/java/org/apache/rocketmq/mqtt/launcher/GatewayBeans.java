@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.util.function.ToLongFunction;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
 import org.apache.rocketmq.mqtt.amqp.AmqpProtocol;
 import org.apache.rocketmq.mqtt.amqp.AmqpSettings;
 import org.apache.rocketmq.mqtt.api.Api;
@@ -99,9 +99,15 @@ class GatewayBeans {
         return Host.system();
     }
 
-@Bean Network network() { return Network.system(); }
+    @Bean
+    Network network() {
+        return Network.system();
+    }
 
-@Bean BrokerNetwork brokerNetwork() { return BrokerNetwork.system(); }
+    @Bean
+    BrokerNetwork brokerNetwork() {
+        return BrokerNetwork.system();
+    }
 
     @Bean(destroyMethod = "close")
     PrometheusMeters prometheus() {
@@ -175,12 +181,14 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    PasswdRelay passwdRelay(Settings settings, DurableState durableState, AccessFeed accessFeed, Host host) throws IOException {
+    PasswdRelay passwdRelay(Settings settings, DurableState durableState, AccessFeed accessFeed, Host host)
+            throws IOException {
         AccessControl.load(accessFeed, settings, host);
         return new PasswdRelay(
                 PasswdRequests.of(durableState.nodeFolder().path()),
                 AccessControl.usersFile(settings.access()),
-                accessFeed, host);
+                accessFeed,
+                host);
     }
 
     @Bean
@@ -199,18 +207,25 @@ class GatewayBeans {
     }
 
     @Bean(destroyMethod = "close")
-    AuthenticatorChain authenticator(Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, Host host) {
+    AuthenticatorChain authenticator(
+            Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, Host host) {
         Launch.step("the authenticators");
         return AccessControl.authenticators(
                 settings.access(),
                 accessFeed,
                 names -> stage.accessChanges().ifPresent(live -> live.usersChanged(names)),
-                meters, host);
+                meters,
+                host);
     }
 
     @Bean // closed too, if it is a class of the user that can be closed
     Authorizer authorizer(
-            Settings settings, AccessFeed accessFeed, GatewayState stage, Meters meters, ThreadScheduler scheduler, Host host) {
+            Settings settings,
+            AccessFeed accessFeed,
+            GatewayState stage,
+            Meters meters,
+            ThreadScheduler scheduler,
+            Host host) {
         Authorizer authorizer = AccessControl.authorizer(settings.acl(), accessFeed, scheduler, meters);
         if (authorizer instanceof RuleAuthorizer rules) {
             rules.onChange(() -> stage.accessChanges().ifPresent(AccessChanges::rulesChanged));
@@ -244,18 +259,22 @@ class GatewayBeans {
             PauseDetector stalls,
             Traces traces,
             Metadata metadata,
-            Meters meters, Host host, BrokerNetwork brokerNetwork) {
+            Meters meters,
+            Host host,
+            BrokerNetwork brokerNetwork) {
         if (settings.ownStore().isPresent()) {
             return null;
         }
         DataServer.Metadata stored = new DataServer.Metadata(routeTable, bookmarks, retainedStore, gateways);
-        DataServer server = new DataServer(host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
+        DataServer server = new DataServer(
+                host, brokerNetwork.sockets(), settings.store(), stored, scheduler, stalls, traces, meters);
         server.openReceipts(
                 metadata.timetable(ReceiptDesk.TIMETABLE), settings.devices().receipts());
         server.eventLoops().use(clientLoops.group(), clientLoops.network()::newSocket);
         Launch.step(
                 "RocketMQ, name servers " + String.join(";", settings.store().nameServers()));
-        settings.embeddedReadyFile().ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout(), host));
+        settings.embeddedReadyFile()
+                .ifPresent(file -> EmbeddedReadiness.await(file, settings.nameServerTimeout(), host));
         try {
             server.start(settings.nameServerTimeout());
         } catch (GatewayException e) {
@@ -384,9 +403,12 @@ class GatewayBeans {
     /** Closed after the MQTT server, because closing that disconnects clients, which are events. */
     @Bean(destroyMethod = "close")
     EventPublisher clientEvents(Storage storage, Metadata metadata, PrometheusMeters prometheus) {
-        return storage.openEvents(figures(prometheus::sum, metadata)); }
+        return storage.openEvents(figures(prometheus::sum, metadata));
+    }
 
-static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) { return new FigureSource(metrics,
+    static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
+        return new FigureSource(
+                metrics,
                 () -> metadata.counts()
                         .thenApply(counts -> new FigureSource.Stored(counts.sessions(), counts.retained())),
                 Version.text());
@@ -449,7 +471,8 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
                 stage,
                 pages,
                 storage.health(),
-                meters, host);
+                meters,
+                host);
     }
 
     @Bean
@@ -531,7 +554,8 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
                                 folder.resolve("charts")),
                         deviceFeatures.forApi()),
                 new Access(tokens, bans, new AuditLog(durableState.nodeName(), folder.resolve("audit.jsonl"), host)),
-                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host, host), host);
+                new People(accessFeed, settings.admin().signIn(), new OperatorHashing(), host, host),
+                host);
         Scheduler.RepeatingTask unusedFigures = scheduler.every(FIGURES_MILLIS, api::recordFigures);
         Scheduler.RepeatingTask unusedFiles = scheduler.every(FILE_COMPARISON_MILLIS, api::compareFiles);
         return api;
@@ -544,10 +568,13 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
             DurableState durableState,
             Metadata metadata,
             Storage storage,
-            Peers peers, Host host) {
+            Peers peers,
+            Host host) {
         return new GatewayPages(
                 stage,
-                accessFeed, durableState.metadata(), storage.health(),
+                accessFeed,
+                durableState.metadata(),
+                storage.health(),
                 peers,
                 new MetadataQueries(metadata::counts, metadata::cluster, host));
     }
@@ -567,7 +594,8 @@ static FigureSource figures(ToLongFunction<String> metrics, Metadata metadata) {
             Bookmarks bookmarks,
             Metadata metadata,
             AccessFeed accessFeed,
-            WarmUp warmUp, Host host) {
+            WarmUp warmUp,
+            Host host) {
         warmUp.await();
         AccessControl.load(accessFeed, settings, host);
         MqttServer server = new MqttServer(

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
-import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.port.Peers;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.capability.Finding;
 import org.apache.rocketmq.mqtt.ds.capability.Finding.Severity;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
 import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
 import org.apache.rocketmq.mqtt.launcher.admin.StatusPage;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
 
 /** Texts of the pages {@code /readyz} and {@code /status} of a gateway, created for each request. */
 record GatewayPages(
@@ -26,8 +26,7 @@ record GatewayPages(
         StorageHealth storage,
         Peers peers,
         MetadataQueries queries) {
-private static final long READINESS_MILLIS = 100;
-
+    private static final long READINESS_MILLIS = 100;
 
     /** Also names the problems of the metadata, and those of brokers unless there is a more important reason. */
     Readiness readiness() {
@@ -51,10 +50,14 @@ private static final long READINESS_MILLIS = 100;
     }
 
     /** Event loops ask for it often, so they get the result of a regular check. */
-BooleanSupplier watchReadiness(Scheduler scheduler) { AtomicBoolean isReady = new AtomicBoolean();
-Scheduler.RepeatingTask unused = scheduler.every(READINESS_MILLIS, () -> isReady.set(shortReadiness().ready())); return isReady::get; }
+    BooleanSupplier watchReadiness(Scheduler scheduler) {
+        AtomicBoolean isReady = new AtomicBoolean();
+        Scheduler.RepeatingTask unused = scheduler.every(
+                READINESS_MILLIS, () -> isReady.set(shortReadiness().ready()));
+        return isReady::get;
+    }
 
-private Readiness ownReadiness() {
+    private Readiness ownReadiness() {
         return stage.isStarting()
                 ? Readiness.notYet("starting")
                 : Readiness.of(stage.isDraining(), metadata.isReady() && access.isCurrent(), true);

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.launcher.config.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,9 +111,16 @@ final class Launch {
     }
 
     /** Blocks the start before it tries something again. */
-static void pause(Host host, Duration time) { try { host.sleep(time); } catch (InterruptedException e) { Thread.currentThread().interrupt(); throw StartException.unreachable("the start was interrupted", e); } }
+    static void pause(Host host, Duration time) {
+        try {
+            host.sleep(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw StartException.unreachable("the start was interrupted", e);
+        }
+    }
 
-/** Prints what the start waits for next. The scripts show the last of these lines if the start takes too long. */
+    /** Prints what the start waits for next. The scripts show the last of these lines if the start takes too long. */
     static void step(String waitingFor) {
         if (ownsProcess) {
             System.out.println("starting: " + waitingFor);

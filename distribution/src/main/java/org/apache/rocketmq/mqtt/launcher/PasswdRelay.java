@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
@@ -42,7 +42,9 @@ final class PasswdRelay implements AutoCloseable {
      *
      * @param usersFile an absolute path; empty without {@code auth=file}
      */
-    PasswdRelay(PasswdRequests requests, String usersFile, AccessFeed feed, Host host) throws IOException { thread = host.newScheduler("mqtt-passwd"); failures = LogThrottle.everyTenSeconds(host::nanos);
+    PasswdRelay(PasswdRequests requests, String usersFile, AccessFeed feed, Host host) throws IOException {
+        thread = host.newScheduler("mqtt-passwd");
+        failures = LogThrottle.everyTenSeconds(host::nanos);
         this.requests = requests;
         this.feed = feed;
         Files.createDirectories(requests.folder());

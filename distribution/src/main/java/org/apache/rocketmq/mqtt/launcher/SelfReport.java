@@ -20,7 +20,8 @@ record SelfReport(
         GatewayState stage,
         GatewayPages pages,
         StorageHealth storage,
-        PrometheusMeters meters, InstantSource clock) {
+        PrometheusMeters meters,
+        InstantSource clock) {
 
     GatewayReport create() {
         Readiness now = pages.shortReadiness();
@@ -54,7 +55,8 @@ record SelfReport(
                                 problem.broker(), problem.cause().tag(), problem.text()))
                         .toList(),
                 ofMetadata,
-                Stream.concat(system.warnings(), access.warnings(clock.instant())).toList(),
+                Stream.concat(system.warnings(), access.warnings(clock.instant()))
+                        .toList(),
                 meters.totals());
     }
 }

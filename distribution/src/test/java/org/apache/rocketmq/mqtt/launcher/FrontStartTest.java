@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
@@ -85,7 +85,8 @@ final class FrontStartTest {
                         Settings.load(NO_FILES, NO_FILES, keys).access(),
                         new MemoryAccessStore().newFeed(),
                         names -> {},
-                        meters, Host.system())) {
+                        meters,
+                        Host.system())) {
             Authenticator.Verdict verdict = chain.authenticate(
                             new Authenticator.Credentials(new ClientId("device"), null, null, address))
                     .toCompletableFuture()

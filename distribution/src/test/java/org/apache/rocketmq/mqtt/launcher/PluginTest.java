@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.port.Authenticator;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
@@ -108,7 +108,11 @@ final class PluginTest {
 
         try (ThreadScheduler scheduler = new ThreadScheduler("plugin-test")) {
             assertThat(exitStatus(() -> AccessControl.authenticators(
-                            access, new MemoryAccessStore().newFeed(), names -> {}, new CountingMeters(), Host.system())))
+                            access,
+                            new MemoryAccessStore().newFeed(),
+                            names -> {},
+                            new CountingMeters(),
+                            Host.system())))
                     .isEqualTo(2);
             assertThat(exitStatus(() -> AccessControl.authorizer(
                             acl, new MemoryAccessStore().newFeed(), scheduler, new CountingMeters())))

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import java.util.concurrent.ExecutorService;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import io.netty.channel.ChannelPipeline;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
 import org.apache.rocketmq.mqtt.api.access.Access;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -20,7 +16,7 @@ import org.apache.rocketmq.mqtt.api.http.Dispatcher;
 import org.apache.rocketmq.mqtt.api.http.HttpPipeline;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.signin.People;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +27,7 @@ public final class Api implements AutoCloseable {
 
     private static final int THREADS = 2;
     private static final int MAX_WAITING = 1_000;
-    
+
     private static final Duration ANNOUNCE_LIMIT = Duration.ofSeconds(1);
 
     private final Host host;

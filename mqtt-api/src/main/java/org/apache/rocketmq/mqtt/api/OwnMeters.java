@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.api.chart.Reading;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Counters;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /** Reads the meters of this gateway for the charts. Safe for any thread. */
 final class OwnMeters {

@@ -79,7 +79,7 @@ final class Resources {
     private final ApiPorts ports;
     private final GatewayCalls calls;
     private final Host host;
-private final Texts texts;
+    private final Texts texts;
     private final List<Route> routes = new ArrayList<>(List.of(Contract.route()));
     private final ClientOperations operations;
     private final EvidenceFinder evidence;
@@ -89,7 +89,9 @@ private final Texts texts;
 
     Resources(ApiPorts ports, GatewayCalls calls) {
         this.ports = ports;
-        this.calls = calls; host = calls.host(); texts = new Texts(host);
+        this.calls = calls;
+        host = calls.host();
+        texts = new Texts(host);
         operations = new ClientOperations(calls, ports.clients(), ports.queues());
         evidence = new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
         checks = new PublishChecks(
@@ -150,7 +152,8 @@ private final Texts texts;
                         messages.store(), messages.retained(), ports.devices().ports(), host),
                 messages.archive(),
                 insight.topics(),
-                ports.devices().delayed(), host);
+                ports.devices().delayed(),
+                host);
         PublishWaits waits = new PublishWaits(
                 publisher,
                 checks,
@@ -163,7 +166,8 @@ private final Texts texts;
                 messages.routes(),
                 operations,
                 groups,
-                ports.devices().delayed(), host);
+                ports.devices().delayed(),
+                host);
         routes.addAll(new PublishResource(publisher, checks, waits, messages.directTopic(), host).routes());
         routes.addAll(new RetainedResource(messages.retained(), messages.archive(), checks, host).routes());
         routes.addAll(new SubscriptionResource(calls, messages.routes(), ports.queues()).routes());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryAccessStore;
 import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 
@@ -43,8 +43,8 @@ final class SignInCluster implements AutoCloseable {
     SignInCluster(Path folder, Optional<SignInSettings.Provider> provider) {
         InMemoryCluster cluster = new InMemoryCluster();
         SignInSettings settings = new SignInSettings(Duration.ofHours(1), provider);
-        Function<AccessFeed, People> people =
-                ofTokens -> new People(newFeed(), settings, hashing, () -> Instant.ofEpochMilli(millis.get()), Host.system());
+        Function<AccessFeed, People> people = ofTokens ->
+                new People(newFeed(), settings, hashing, () -> Instant.ofEpochMilli(millis.get()), Host.system());
         one = new TestGateway(cluster.join("one"), new FakeDirectory(), folder, people);
         two = new TestGateway(cluster.join("two"), new FakeDirectory(), folder, people);
         store.listen(() -> feeds.stream().filter(feed -> !losesNotifications).forEach(AccessFeed::check));

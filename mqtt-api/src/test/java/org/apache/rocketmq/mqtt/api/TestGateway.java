@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -40,6 +39,7 @@ import org.apache.rocketmq.mqtt.api.http.MonitoringPages;
 import org.apache.rocketmq.mqtt.api.signin.People;
 import org.apache.rocketmq.mqtt.api.signin.SignInSettings;
 import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connected;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent.Connection;
@@ -101,7 +101,8 @@ final class TestGateway implements AutoCloseable {
                 member,
                 directory,
                 folder,
-                feed -> new People(feed, SignInSettings.DEFAULT, new FastHashing(), InstantSource.system(), Host.system()));
+                feed -> new People(
+                        feed, SignInSettings.DEFAULT, new FastHashing(), InstantSource.system(), Host.system()));
     }
 
     TestGateway(
@@ -120,7 +121,8 @@ final class TestGateway implements AutoCloseable {
         api = new Api(
                 ports(member, directory, folder.resolve(name + ".charts")),
                 new Access(tokens, bans, new AuditLog(name, folder.resolve(name + ".audit"), InstantSource.system())),
-                people.apply(tokens.feed()), Host.system());
+                people.apply(tokens.feed()),
+                Host.system());
         try {
             server = HttpServer.open(
                     new HttpServer.Settings(

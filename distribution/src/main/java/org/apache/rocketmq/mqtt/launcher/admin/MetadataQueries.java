@@ -2,13 +2,12 @@
 package org.apache.rocketmq.mqtt.launcher.admin;
 
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,8 @@ public final class MetadataQueries {
 
     public MetadataQueries(
             Supplier<CompletionStage<Answer.StatusCounts>> counts,
-            Supplier<CompletionStage<Answer.ClusterView>> cluster, Host host) {
+            Supplier<CompletionStage<Answer.ClusterView>> cluster,
+            Host host) {
         this.host = host;
         this.counts = counts;
         this.cluster = cluster;
@@ -47,8 +47,9 @@ public final class MetadataQueries {
         }
         CompletableFuture<Optional<Answer.StatusCounts>> first = asked(counts);
         CompletableFuture<Optional<Answer.ClusterView>> second = asked(cluster);
-        CompletionStage<Void> both = CompletableFuture.allOf(first, second).whenComplete((done, fault) -> asking.set(false));
-host.within(PATIENCE, both).exceptionally(late -> null).join();
+        CompletionStage<Void> both =
+                CompletableFuture.allOf(first, second).whenComplete((done, fault) -> asking.set(false));
+        host.within(PATIENCE, both).exceptionally(late -> null).join();
         return new Known(first.getNow(Optional.empty()), second.getNow(Optional.empty()));
     }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.launcher.admin;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries.Known;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,8 @@ final class MetadataQueriesTest {
                 questions++;
                 return counts;
             },
-            () -> cluster, Host.system());
+            () -> cluster,
+            Host.system());
 
     @Test
     void returnsBothAnswers() {

@@ -57,7 +57,8 @@ public final class ChartRecorder {
         this.points = new ChartFile(folder.resolve("points"));
         this.marks = new MarkFile(folder.resolve("marks.json"));
         this.threads = threads;
-        this.clock = clock; failures = new LogThrottle(calls.host()::nanos);
+        this.clock = clock;
+        failures = new LogThrottle(calls.host()::nanos);
         this.read = calls.define("charts.meters", NoDetails.class, Reading.class, question -> own.get());
     }
 

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.cluster;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.google.gson.JsonParseException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -14,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.api.http.Json;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.Peers;
@@ -57,9 +56,11 @@ public final class GatewayCalls {
                 (node, request) -> CompletableFuture.completedFuture(request).thenComposeAsync(this::answer, threads));
     }
 
-    public Host host() { return host; }
+    public Host host() {
+        return host;
+    }
 
-public Nodes nodes() {
+    public Nodes nodes() {
         return nodes;
     }
 

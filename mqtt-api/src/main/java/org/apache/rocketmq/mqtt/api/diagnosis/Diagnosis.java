@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copies;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Copy;
 import org.apache.rocketmq.mqtt.api.diagnosis.CopyFinder.Purpose;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ReplayFilter;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.diagnosis;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.api.diagnosis.Explanation.Verdict;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
@@ -66,7 +66,8 @@ public record GroupDiagnosis(
                 past.message(),
                 new Progress.Subscription(group.filter().value(), Qos.EXACTLY_ONCE.level(), false),
                 queues.queueOf(group.filter()),
-                false, host.millis());
+                false,
+                host.millis());
         PastGroupDelivery done = new PastGroupDelivery(match, past);
         QueuePosition position = match.position();
         if (!match.message().queues().contains(match.queue())) {

@@ -18,7 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param queue light queue from which the client gets the message
  * @param isDirect whether the message was sent to this client, which needs no subscription for it
  */
-record Match(KnownClient client, Found message, Progress.Subscription subscription, QueueName queue, boolean isDirect, long nowMillis) {
+record Match(
+        KnownClient client,
+        Found message,
+        Progress.Subscription subscription,
+        QueueName queue,
+        boolean isDirect,
+        long nowMillis) {
 
     static final String OWN = "The client published the message itself, and its subscription excludes these.";
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.http;
 
-import java.util.function.LongSupplier;
 import io.netty.channel.Channel;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Meters.Counter;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
@@ -31,7 +31,8 @@ final class Rejections {
         BUSY
     }
 
-    Rejections(Meters meters, LongSupplier nanos) { throttle = LogThrottle.everyTenSeconds(nanos);
+    Rejections(Meters meters, LongSupplier nanos) {
+        throttle = LogThrottle.everyTenSeconds(nanos);
         for (Reason each : Reason.values()) {
             counters.put(
                     each,

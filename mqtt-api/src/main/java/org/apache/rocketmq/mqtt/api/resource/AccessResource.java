@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /** Tokens of the API. Changes go to the metadata or to {@link UpgradeFiles}; the list also has the tokens in the files of all gateways. */
@@ -47,7 +47,7 @@ public final class AccessResource {
     record Deleted(String name, boolean existed, List<Unreached> unreached) {}
 
     public AccessResource(Tokens tokens, AccessBarrier barrier, UpgradeFiles upgradeFiles, GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         this.tokens = tokens;
         this.barrier = barrier;
         this.upgradeFiles = upgradeFiles;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.port.ClientDirectory;
@@ -60,7 +60,7 @@ public final class BanResource {
             List<Unreached> unreached) {}
 
     public BanResource(Bans bans, ClientDirectory directory, Supplier<ConnectedClients> clients, GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         this.bans = bans;
         this.directory = directory;
         this.clients = clients;

@@ -55,7 +55,9 @@ record ClientFindings(
                         closedTopic())
                 .filter(Objects::nonNull)
                 .forEach(found::add);
-        groups.stream().filter(group -> GroupFindings.isBehind(group, texts.clock())).forEach(group -> found.add(GroupFindings.of(group, texts)));
+        groups.stream()
+                .filter(group -> GroupFindings.isBehind(group, texts.clock()))
+                .forEach(group -> found.add(GroupFindings.of(group, texts)));
         if (details != null && details.deadLetters() != null && details.deadLetters() > 0) {
             String text = texts.text("diagnosis.deadLetters", Map.of("n", details.deadLetters()));
             found.add(new Finding(Finding.WARNING, "deadLetters", text, null));
@@ -214,8 +216,8 @@ record ClientFindings(
                 .flatMap(message -> Stream.ofNullable(connection.behind() > 0 ? message.storedAt() : message.sentAt()))
                 .min(Comparator.naturalOrder())
                 .orElse(null);
-        boolean isLate =
-                oldest != null && oldest.isBefore(texts.clock().instant().minusSeconds(Contract.attention("slowSeconds")));
+        boolean isLate = oldest != null
+                && oldest.isBefore(texts.clock().instant().minusSeconds(Contract.attention("slowSeconds")));
         if (!isLate && connection.behind() < Contract.attention("behind")) {
             return null;
         }

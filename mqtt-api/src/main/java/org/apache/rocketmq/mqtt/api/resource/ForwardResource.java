@@ -1,17 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.util.concurrent.Future;
-import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.GatewayCalls;
@@ -23,6 +20,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.common.http.Urls;
 import org.apache.rocketmq.mqtt.common.internal.Forward;
 import org.apache.rocketmq.mqtt.common.internal.Forwarding;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.internal.StoredForwards;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -77,7 +75,7 @@ public final class ForwardResource {
             ClientResource clients,
             PublishChecks checks,
             GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         this.stored = stored;
         this.clients = clients;
         this.checks = checks;
@@ -203,7 +201,9 @@ host = calls.host();
                             }
                             return awaitRunning(forward, check + 1);
                         },
-                        task -> { Future<?> unused = host.after(CHECK_PAUSE, task); });
+                        task -> {
+                            Future<?> unused = host.after(CHECK_PAUSE, task);
+                        });
     }
 
     /** Its session goes with it, so that a later forward of this name gets no old messages. */

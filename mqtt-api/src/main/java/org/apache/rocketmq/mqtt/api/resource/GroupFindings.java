@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.time.InstantSource;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import org.apache.rocketmq.mqtt.api.resource.Groups.GroupView;
 import org.apache.rocketmq.mqtt.api.resource.Texts.Language;

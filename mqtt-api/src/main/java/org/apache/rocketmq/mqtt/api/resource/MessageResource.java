@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.cluster.Operation.Unreached;
@@ -21,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Most;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.Subscriber;
 import org.apache.rocketmq.mqtt.api.resource.ClientOperations.TopicRequest;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.MessageArchive;
@@ -30,7 +28,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Stored messages, who receives those of a topic, and who is behind. */
 public record MessageResource(
-        MessageArchive archive, RouteTable routeTable, ClientOperations operations, Groups groups, Timetable delayed, Host host) {
+        MessageArchive archive,
+        RouteTable routeTable,
+        ClientOperations operations,
+        Groups groups,
+        Timetable delayed,
+        Host host) {
 
     /** Brokers index a new message a little later. */
     static final Duration INDEX_LAG = Duration.ofMillis(500);
@@ -58,7 +61,7 @@ public record MessageResource(
 
     /** Looks twice, because a new message is not in the index at once. */
     CompletionStage<Optional<Found>> find(String id) {
-        
+
         return Request.parse("id", id, archive::find, "the id of a message")
                 .thenCompose(found -> found.isPresent()
                         ? CompletableFuture.completedStage(found)

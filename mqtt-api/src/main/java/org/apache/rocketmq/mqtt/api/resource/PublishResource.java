@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.google.gson.JsonElement;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Response;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.PublishProperties;
@@ -24,7 +24,8 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes messages. Answers after they are stored. */
-public record PublishResource(Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic, Host host) {
+public record PublishResource(
+        Publisher publisher, PublishChecks checks, PublishWaits waits, String directTopic, Host host) {
 
     private static final int MAX_MESSAGES = 1_000;
     private static final int MAX_KEY = 200;
@@ -124,8 +125,7 @@ public record PublishResource(Publisher publisher, PublishChecks checks, Publish
             JsonElement wanted, @Nullable String key, Request request, Map<TopicName, CompletionStage<?>> awaited) {
         return CompletableFuture.completedFuture(request)
                 .thenCompose(same -> {
-                    Message message =
-                            Json.convert(wanted, PublishRequest.class).message(directTopic, host.millis());
+                    Message message = Json.convert(wanted, PublishRequest.class).message(directTopic, host.millis());
                     checks.check(message, request);
                     CompletionStage<?> earlier = awaited.get(message.topic());
                     CompletionStage<Published> published = earlier == null

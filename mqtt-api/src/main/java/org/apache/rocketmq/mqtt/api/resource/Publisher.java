@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -11,6 +9,7 @@ import org.apache.rocketmq.mqtt.api.history.TopicActivity;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.common.internal.DelayedTopic;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.Timetable;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -64,7 +63,8 @@ public final class Publisher {
     public Publisher(PublishStore store, MessageArchive archive, TopicActivity activity, Timetable delayed, Host host) {
         this.host = host;
         this.delayed = delayed;
-        this.store = store; this.recent = new RecentKeys(host);
+        this.store = store;
+        this.recent = new RecentKeys(host);
         this.archive = archive;
         this.activity = activity;
     }

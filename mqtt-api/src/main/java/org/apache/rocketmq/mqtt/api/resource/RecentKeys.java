@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.util.concurrent.Future;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.resource.Publisher.Published;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 
 /**
  * The idempotency keys of messages that are being stored, or that brokers may not find yet: a request may be repeated
@@ -25,7 +23,9 @@ final class RecentKeys {
 
     private record Attempt(Fingerprint message, CompletableFuture<Published> result) {}
 
-RecentKeys(Host host) { this.host = host; }
+    RecentKeys(Host host) {
+        this.host = host;
+    }
 
     /**
      * Stores a message, or returns the result of an equal request.
@@ -56,7 +56,8 @@ RecentKeys(Host host) { this.host = host; }
                 .whenComplete((published, fault) -> {
                     if (fault == null) {
                         attempt.result.complete(published);
-                        Future<?> unusedTimer = host.after(MessageResource.INDEX_LAG, () -> attempts.remove(key, attempt));
+                        Future<?> unusedTimer =
+                                host.after(MessageResource.INDEX_LAG, () -> attempts.remove(key, attempt));
                     } else {
                         attempts.remove(key, attempt);
                         attempt.result.completeExceptionally(fault);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import org.apache.rocketmq.mqtt.api.history.Refusals;
 import org.apache.rocketmq.mqtt.api.history.Refusals.Refusal;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Network;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +53,7 @@ public final class RefusalResource {
     private record Kind(@Nullable String client, String address, String reason) {}
 
     public RefusalResource(Refusals refusals, GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         String self = calls.nodes().self();
         find = calls.define(
                 "history.refusals",

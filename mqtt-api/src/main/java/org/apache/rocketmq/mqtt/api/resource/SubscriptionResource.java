@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.util.concurrent.Future;
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.api.access.Role;
@@ -21,6 +19,7 @@ import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
 import org.apache.rocketmq.mqtt.api.subscription.LiveSubscription;
 import org.apache.rocketmq.mqtt.api.subscription.ReceivedMessages;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -76,7 +75,8 @@ public final class SubscriptionResource {
         final LiveSubscription subscription;
         volatile long readAtMillis;
 
-        Open(Subscription description, LiveSubscription subscription, long nowMillis) { readAtMillis = nowMillis;
+        Open(Subscription description, LiveSubscription subscription, long nowMillis) {
+            readAtMillis = nowMillis;
             this.description = description;
             this.subscription = subscription;
         }
@@ -88,7 +88,7 @@ public final class SubscriptionResource {
     }
 
     public SubscriptionResource(GatewayCalls calls, RouteTable routeTable, LightQueues queues) {
-host = calls.host();
+        host = calls.host();
         this.calls = calls;
         this.routeTable = routeTable;
         this.queues = queues;
@@ -149,16 +149,16 @@ host = calls.host();
 
     private void closeWhenOver(String id) {
         Future<?> unused = host.after(Duration.ofSeconds(MAX_UNREAD_SECONDS), () -> {
-                    Open found = open.get(id);
-                    if (found == null) {
-                        return;
-                    }
-                    if (found.isOver(host.millis())) {
-                        close(id);
-                    } else {
-                        closeWhenOver(id);
-                    }
-                });
+            Open found = open.get(id);
+            if (found == null) {
+                return;
+            }
+            if (found.isOver(host.millis())) {
+                close(id);
+            } else {
+                closeWhenOver(id);
+            }
+        });
     }
 
     private boolean close(String id) {

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.api.resource;
 
 import java.time.Duration;
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.chart.ChartRecorder;
@@ -27,6 +25,7 @@ import org.apache.rocketmq.mqtt.api.report.SystemSource.Machine;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Member;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.OwnStore;
 import org.apache.rocketmq.mqtt.api.report.SystemSource.Webhook;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /** The processes of the cluster: gateways, members of the metadata and brokers, with what they use and lack. */
@@ -76,7 +75,7 @@ public final class SystemResource {
             List<Unreached> unreached) {}
 
     public SystemResource(SystemSource source, ChartRecorder charts, GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         this.source = source;
         this.charts = charts;
         String self = calls.nodes().self();
@@ -98,7 +97,9 @@ host = calls.host();
     }
 
     private CompletionStage<Cluster> show() {
-        CompletionStage<Optional<List<Member>>> members = host.within(Duration.ofSeconds(METADATA_SECONDS), CompletableFuture.completedFuture(source).thenCompose(SystemSource::members))
+        CompletionStage<Optional<List<Member>>> members = host.within(
+                        Duration.ofSeconds(METADATA_SECONDS),
+                        CompletableFuture.completedFuture(source).thenCompose(SystemSource::members))
                 .handle((known, fault) -> Optional.ofNullable(known));
         return describe.askAll(new NoDetails()).thenCombine(members, this::cluster);
     }

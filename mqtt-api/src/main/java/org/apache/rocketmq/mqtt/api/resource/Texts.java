@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import java.time.InstantSource;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.text.NumberFormat;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,9 +30,11 @@ public final class Texts {
     private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\}");
 
     private final Map<String, Language> read = new ConcurrentHashMap<>();
-private final InstantSource clock;
+    private final InstantSource clock;
 
-public Texts(InstantSource clock) { this.clock = clock; }
+    public Texts(InstantSource clock) {
+        this.clock = clock;
+    }
 
     /** The language that a request names; English by default. */
     Language of(Request request) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import org.apache.rocketmq.mqtt.api.history.Traces;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.Request;
 import org.apache.rocketmq.mqtt.api.http.Route;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.jspecify.annotations.Nullable;
 
 /** Traces of clients and topics. Each gateway records the steps of its own clients. */
@@ -96,7 +96,7 @@ public final class TraceResource {
     record DeletedTrace(String name, List<Unreached> unreached) {}
 
     public TraceResource(Traces traces, GatewayCalls calls) {
-host = calls.host();
+        host = calls.host();
         this.traces = traces;
         this.self = calls.nodes().self();
         start = calls.define("traces.start", Trace.class, Done.class, trace -> {

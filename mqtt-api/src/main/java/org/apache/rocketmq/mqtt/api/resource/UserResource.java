@@ -26,7 +26,6 @@ import org.apache.rocketmq.mqtt.common.internal.AccessStore;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Edit;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore.Row;
 import org.apache.rocketmq.mqtt.common.internal.StoredUser;
-import org.apache.rocketmq.mqtt.common.runtime.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
 /** The users of {@code auth=file}. Changes go to the metadata or to {@link UpgradeFiles}. Owns the threads {@code mqtt-api-users}. */
@@ -76,7 +75,8 @@ public final class UserResource {
             AccessStore store,
             AccessBarrier barrier,
             UpgradeFiles upgradeFiles,
-            GatewayCalls calls) { threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
+            GatewayCalls calls) {
+        threads = calls.host().newPool("mqtt-api-users", 2, MAX_WAITING);
         this.source = source;
         this.store = store;
         this.barrier = barrier;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.signin;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.source.RateLimitReachedException;
 import com.nimbusds.jose.proc.BadJOSEException;
@@ -27,6 +26,7 @@ import org.apache.rocketmq.mqtt.api.access.Role;
 import org.apache.rocketmq.mqtt.api.access.Token;
 import org.apache.rocketmq.mqtt.api.http.ApiException;
 import org.apache.rocketmq.mqtt.api.http.ApiException.Code;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +54,8 @@ public final class ProviderSignIn {
         T ask(OpenIdClient client) throws IOException, GeneralException, BadJOSEException, JOSEException;
     }
 
-    ProviderSignIn(SignInSettings.Provider settings, Operators operators, Executor threads, Host host) { failures = LogThrottle.everyTenSeconds(host::nanos);
+    ProviderSignIn(SignInSettings.Provider settings, Operators operators, Executor threads, Host host) {
+        failures = LogThrottle.everyTenSeconds(host::nanos);
         this.settings = settings;
         this.operators = operators;
         this.threads = threads;

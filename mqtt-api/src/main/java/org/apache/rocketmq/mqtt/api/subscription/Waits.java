@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.subscription;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -10,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.LightQueues;
@@ -33,8 +32,12 @@ public final class Waits {
     private final Map<TopicFilter, Watched> byFilter = new ConcurrentHashMap<>();
 
     private record Waiter(Predicate<Message> isAwaited, CompletableFuture<Optional<Message>> result) {
-/** Takes no later message away from other requests. */
-Optional<Message> giveUp() { result.complete(Optional.empty()); return result.join(); } }
+        /** Takes no later message away from other requests. */
+        Optional<Message> giveUp() {
+            result.complete(Optional.empty());
+            return result.join();
+        }
+    }
 
     /** @param waiters the oldest first */
     private record Watched(CompletableFuture<FilterWatch> watch, Queue<Waiter> waiters) {}
@@ -67,7 +70,8 @@ Optional<Message> giveUp() { result.complete(Optional.empty()); return result.jo
         }
         return watched.watch
                 .thenCompose(open -> cause.get())
-                .thenCompose(done -> host.within(timeout, waiter.result).exceptionally(late -> waiter.giveUp())
+                .thenCompose(done -> host.within(timeout, waiter.result)
+                        .exceptionally(late -> waiter.giveUp())
                         .thenApply(message -> new Outcome<>(done, message)))
                 .whenComplete((outcome, fault) -> leave(filter, watched, waiter));
     }

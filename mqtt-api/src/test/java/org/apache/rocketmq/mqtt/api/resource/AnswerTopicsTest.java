@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
 import org.apache.rocketmq.mqtt.common.port.InMemoryMetadata;
@@ -15,7 +15,10 @@ final class AnswerTopicsTest {
     private final Bookmarks cluster = new InMemoryMetadata(new InMemoryRoutes());
 
     private static TopicName ofNewGateway(Bookmarks cluster, @Nullable String key) {
-        return new AnswerTopics(cluster, Host.system()).choose(key).toCompletableFuture().join();
+        return new AnswerTopics(cluster, Host.system())
+                .choose(key)
+                .toCompletableFuture()
+                .join();
     }
 
     @Test

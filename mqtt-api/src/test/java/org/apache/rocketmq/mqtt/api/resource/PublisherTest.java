@@ -60,7 +60,8 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, retained, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed(), Host.system());
+                ApiPorts.Devices.missing().delayed(),
+                Host.system());
     }
 
     private static Message message(String payload, Qos qos, boolean retain) {
@@ -154,7 +155,8 @@ final class PublisherTest {
                 PublishStore.forBackends(rocketMq, away, DevicePorts.NONE, Host.system()),
                 rocketMq,
                 new TopicActivity(() -> 0),
-                ApiPorts.Devices.missing().delayed(), Host.system());
+                ApiPorts.Devices.missing().delayed(),
+                Host.system());
 
         assertThat(publish(without, message("on", Qos.AT_MOST_ONCE, true))).isCompletedExceptionally();
         assertThat(rocketMq.stored()).isEmpty();

@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.cs.Network;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 
 /** The network as one process sees it. Owns the connections of the process, and ends them when it crashes. */
-public final class Sockets {
+public final class Sockets implements Network {
     private final SimNetwork network;
     private final SimProcess process;
     private final Set<SimSocket> connections = new LinkedHashSet<>();
@@ -43,14 +44,17 @@ public final class Sockets {
         return process;
     }
 
+    @Override
     public EventLoopGroup newLoops(int threads, String name) {
         return process.newLoops(threads, name);
     }
 
+    @Override
     public Channel newSocket() {
         return new SimSocket(null, this);
     }
 
+    @Override
     public ServerChannel newServerSocket() {
         return new SimServerSocket(this);
     }

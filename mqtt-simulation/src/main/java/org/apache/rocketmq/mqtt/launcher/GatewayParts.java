@@ -1,0 +1,217 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.launcher;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.apache.rocketmq.mqtt.api.ApiPorts;
+import org.apache.rocketmq.mqtt.api.history.Traces;
+import org.apache.rocketmq.mqtt.common.internal.AccessFeed;
+import org.apache.rocketmq.mqtt.common.internal.Forward;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
+import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.port.Authenticator;
+import org.apache.rocketmq.mqtt.common.port.Authorizer;
+import org.apache.rocketmq.mqtt.common.port.Meters;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
+import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
+import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
+import org.apache.rocketmq.mqtt.common.runtime.ThreadScheduler;
+import org.apache.rocketmq.mqtt.cs.Network;
+import org.apache.rocketmq.mqtt.cs.Ports;
+import org.apache.rocketmq.mqtt.cs.net.ClientLoops;
+import org.apache.rocketmq.mqtt.cs.net.MqttServer;
+import org.apache.rocketmq.mqtt.ds.DataServer;
+import org.apache.rocketmq.mqtt.ds.Gateways;
+import org.apache.rocketmq.mqtt.ds.event.EventPublisher;
+import org.apache.rocketmq.mqtt.launcher.admin.MetadataQueries;
+import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.launcher.warmup.WarmUp;
+import org.apache.rocketmq.mqtt.meta.client.MemberNetwork;
+import org.apache.rocketmq.mqtt.meta.client.Metadata;
+
+/**
+ * The beans of a gateway, created and closed in Spring's order, without data folders, HTTP and Prometheus. It shares the
+ * package of {@link GatewayBeans} to call it. The thread that starts and stops the process owns it.
+ */
+public final class GatewayParts {
+    private final GatewayBeans beans = new GatewayBeans();
+    private final GatewayState stage = beans.stage();
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final Metadata metadata;
+    private final GatewayPages pages;
+    private final DeviceFeatures devices;
+
+    /**
+     * What a gateway otherwise takes from its machine.
+     *
+     * @param metrics the value of a metric, added up over its labels
+     */
+    public record Surroundings(
+            Host host,
+            Network network,
+            BrokerNetwork brokers,
+            MemberNetwork members,
+            Meters meters,
+            ToLongFunction<String> metrics,
+            Function<Forward, ForwardTarget> forwards) {}
+
+    /** Returns when clients can connect. After a {@link StartException} the process must end. */
+    public GatewayParts(Settings settings, Surroundings around) throws InterruptedException {
+        Host host = around.host;
+        Meters meters = around.meters;
+        ThreadScheduler scheduler = own(beans.scheduler(host));
+        PauseDetector pauses = beans.stalls(host);
+        Peering peering = own(beans.peering(settings, meters, host, around.network));
+        metadata = openMetadata(settings.metadata(), peering, scheduler, around);
+        try {
+            AccessFeed access = beans.accessFeed(metadata, scheduler, host);
+            Authenticator authenticator = own(beans.authenticator(settings, access, stage, meters, host));
+            Authorizer authorizer = beans.authorizer(settings, access, stage, meters, scheduler, host);
+            Gateways gateways = beans.gateways(metadata.nodes(), peering.peers(), metadata.duties());
+            ClientLoops loops = own(beans.clientLoops(settings, host, around.network));
+            Traces traces = beans.traces(metadata.nodes(), host);
+            DataServer data = own(Objects.requireNonNull(beans.dataServer(
+                    settings,
+                    loops,
+                    metadata.routes(),
+                    metadata.bookmarks(),
+                    metadata.retained(),
+                    gateways,
+                    scheduler,
+                    pauses,
+                    traces,
+                    metadata,
+                    meters,
+                    host,
+                    around.brokers)));
+            Storage storage = own(new RocketMqStorage(
+                    data, new Storage.Parts(settings, metadata.routes(), gateways, scheduler, meters, host)));
+            EventPublisher events = own(storage.openEvents(GatewayBeans.figures(around.metrics, metadata)));
+            Ports ports = beans.ports(
+                    storage.messages(),
+                    storage.queues(),
+                    metadata.routes(),
+                    metadata.sessions(),
+                    metadata.wills(),
+                    metadata.retained(),
+                    storage.retries(),
+                    authenticator,
+                    authorizer,
+                    meters,
+                    peering.peers(),
+                    metadata.nodes(),
+                    pauses,
+                    beans.bans(metadata.bookmarks(), scheduler, host),
+                    events,
+                    beans.history(authorizer, host),
+                    Optional.of(events),
+                    traces);
+            devices = beans.deviceFeatures(
+                    settings,
+                    ports,
+                    metadata,
+                    storage,
+                    storage.messages(),
+                    metadata.retained(),
+                    metadata.bookmarks(),
+                    gateways,
+                    pauses,
+                    scheduler,
+                    meters,
+                    host);
+            pages = new GatewayPages(
+                    stage,
+                    access,
+                    metadata,
+                    storage.health(),
+                    peering.peers(),
+                    new MetadataQueries(metadata::counts, metadata::cluster, host));
+            MqttServer server = own(beans.mqttServer(
+                    settings,
+                    ports,
+                    loops,
+                    peering,
+                    metadata.nodes(),
+                    stage,
+                    beans.traffic(events, data, host),
+                    devices,
+                    metadata.bookmarks(),
+                    metadata,
+                    access,
+                    WarmUp.none(),
+                    host));
+            stage.servesClients(server.clients(), server.subscriptions());
+            devices.serve(server, around.forwards);
+            settings.fronts()
+                    .ifPresent(link ->
+                            Listening.acceptFronts(server, link, settings.listen(), pages.watchReadiness(scheduler)));
+            stage.serve(List.of(), List.of());
+        } catch (StartException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Metadata openMetadata(
+            Settings.MetadataChoice choice, Peering peering, Scheduler scheduler, Surroundings around)
+            throws InterruptedException {
+        Metadata opened = own(Metadata.remote(
+                around.members,
+                choice.members(),
+                choice.nodeName(),
+                peering.bind(choice.nodeName()),
+                choice.own().timing(),
+                around.meters,
+                scheduler,
+                around.host));
+        try {
+            DurableState.start(opened, choice);
+        } catch (GatewayException | IOException e) {
+            throw StartException.unreachable("metadata: " + e.getMessage(), e);
+        }
+        open.push(() -> DurableState.leave(opened, around.host));
+        return opened;
+    }
+
+    private <T extends AutoCloseable> T own(T part) {
+        open.push(part);
+        return part;
+    }
+
+    public Metadata metadata() {
+        return metadata;
+    }
+
+    public ApiPorts.Devices devices() {
+        return devices.forApi();
+    }
+
+    /** What {@code /readyz} answers. */
+    public Readiness readiness() {
+        return pages.shortReadiness();
+    }
+
+    /** An operator sends the clients to other gateways, or ends that. */
+    public void drain(boolean isWanted) {
+        stage.drain(isWanted);
+    }
+
+    /** What SIGTERM causes. */
+    public void close() {
+        stage.drain();
+        while (!open.isEmpty()) {
+            try {
+                open.pop().close();
+            } catch (Exception e) {
+                throw new IllegalStateException("a part of the gateway was not closed", e);
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.cluster;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.cs.front.Front;
+import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
+import org.apache.rocketmq.mqtt.launcher.BrokerNetwork;
+import org.apache.rocketmq.mqtt.launcher.GatewayParts;
+import org.apache.rocketmq.mqtt.launcher.admin.Readiness;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.simulation.clients.Endpoints;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
+import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
+import org.apache.rocketmq.mqtt.simulation.net.Sockets;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
+
+/** The machines and servers of one run: three gateways, a front, three metadata members and RocketMQ. */
+public final class Cluster {
+    public static final int GATEWAYS = 3;
+    public static final int MEMBERS = 3;
+
+    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    private static final Duration READINESS_CHECK = Duration.ofMillis(50);
+    private static final int TOPIC_QUEUES = 2;
+    private static final String RULES = "allow replay\nallow subscribe topic=$SYS/#\n";
+
+    private final World world;
+    private final SimNetwork network;
+    private final Counts counts = new Counts();
+    private final Machine nameServer;
+    private final Machine clients;
+    private final List<Machine> members;
+    private final RocketMq rocketMq;
+    private final MetaGroup metadata;
+    private final List<Service<GatewayParts>> gateways = new ArrayList<>();
+    private final List<Settings> settings = new ArrayList<>();
+    private final Service<Front> front;
+    private final ForwardReceiver receiver;
+
+    public Cluster(World world, Variant variant) {
+        this.world = world;
+        ClusterKeys keys = new ClusterKeys(variant);
+        network = new SimNetwork(world);
+        clients = world.newMachine("clients", "10.0.0.1");
+        nameServer = world.newMachine("name-server", "10.0.0.2");
+        receiver = new ForwardReceiver(world);
+        rocketMq = new RocketMq(world, network, nameServer);
+        for (int i = 0; i < variant.brokers().size(); i++) {
+            BrokerSetup setup = variant.brokers().get(i);
+            rocketMq.addBroker(brokerName(i), setup, machines(brokerName(i), 3 + i, setup.servers()));
+        }
+        rocketMq.createTopic("a", TOPIC_QUEUES);
+        rocketMq.createTopic("b", TOPIC_QUEUES);
+        members = machines("member", 2, MEMBERS);
+        metadata = new MetaGroup(world, network, members, keys.ofMembers());
+        List<Machine> machines = machines("gateway", 1, GATEWAYS);
+        for (Machine machine : machines) {
+            Settings own = keys.ofGateway(machine, rocketMq.address(), metadata.addresses());
+            settings.add(own);
+            gateways.add(new Service<>(world, machine, process -> startGateway(process, own), GatewayParts::close));
+        }
+        FrontSettings ofFront = keys.ofFront(machines);
+        front = new Service<>(
+                world, world.newMachine("front", "10.0.0.3"), process -> startFront(process, ofFront), Front::close);
+    }
+
+    public static String brokerName(int index) {
+        return "broker-" + (char) ('a' + index);
+    }
+
+    private List<Machine> machines(String name, int subnet, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> world.newMachine(name + "-" + i, "10.0." + subnet + "." + (10 + i)))
+                .toList();
+    }
+
+    private GatewayParts startGateway(SimProcess process, Settings own) throws InterruptedException {
+        Sockets sockets = network.of(process);
+        GatewayParts gateway = new GatewayParts(
+                own,
+                new GatewayParts.Surroundings(
+                        process.host(),
+                        sockets,
+                        new BrokerNetwork(new BrokerSockets(sockets)),
+                        metadata.networkOf(process),
+                        counts,
+                        counts::sum,
+                        forward -> receiver.targetIn(process)));
+        metadata.watch(process, gateway.metadata());
+        return gateway;
+    }
+
+    private Front startFront(SimProcess process, FrontSettings own) {
+        Front started = new Front(process.host(), network.of(process), own, counts);
+        started.start();
+        return started;
+    }
+
+    /** Runs the world until all servers are ready. @return false if they did not become ready */
+    public boolean start() {
+        gateways.forEach(Service::start);
+        front.start();
+        while (!problems().isEmpty()) {
+            if (world.nanos() > START_LIMIT.toNanos()) {
+                return false;
+            }
+            world.runFor(READINESS_CHECK);
+        }
+        CompletableFuture<GatewayParts> inside = new CompletableFuture<>();
+        gateways.get(0).tell(inside::complete);
+        return world.await(
+                inside.thenCompose(gateway -> gateway.metadata()
+                        .access()
+                        .write(AccessStore.RULES, List.of(new AccessStore.Edit(AccessStore.RULES, RULES)))),
+                START_LIMIT);
+    }
+
+    /** What keeps the cluster from being healthy. */
+    public List<String> problems() {
+        List<String> problems = new ArrayList<>();
+        for (Service<GatewayParts> gateway : gateways) {
+            Readiness readiness = readinessOf(gateway);
+            if (!readiness.ready()) {
+                problems.add(gateway.machine().name() + ": " + readiness.reason());
+            }
+        }
+        if (front.server().map(Front::readyGateways).orElse(0) < GATEWAYS) {
+            problems.add("the front does not use all gateways");
+        }
+        if (!rocketMq.isHealthy()) {
+            problems.add("RocketMQ is not healthy");
+        }
+        return problems;
+    }
+
+    public boolean isReady(int gateway) {
+        return readinessOf(gateways.get(gateway)).ready();
+    }
+
+    private static Readiness readinessOf(Service<GatewayParts> gateway) {
+        return gateway.server().map(GatewayParts::readiness).orElse(Readiness.notYet("it starts or stops"));
+    }
+
+    public Endpoints endpoints() {
+        return new Endpoints(
+                addresses(ClusterKeys.MQTT_PORT),
+                List.of(front.machine().address(ClusterKeys.MQTT_PORT)),
+                addresses(ClusterKeys.AMQP_PORT));
+    }
+
+    private List<InetSocketAddress> addresses(int port) {
+        return gateways.stream().map(gateway -> gateway.machine().address(port)).toList();
+    }
+
+    /** Those of the first gateway. The others differ only in their names and addresses. */
+    public Settings settings() {
+        return settings.get(0);
+    }
+
+    public World world() {
+        return world;
+    }
+
+    public SimNetwork network() {
+        return network;
+    }
+
+    public Counts counts() {
+        return counts;
+    }
+
+    public Machine clients() {
+        return clients;
+    }
+
+    public Machine nameServer() {
+        return nameServer;
+    }
+
+    public RocketMq rocketMq() {
+        return rocketMq;
+    }
+
+    public List<Machine> members() {
+        return members;
+    }
+
+    public MetaGroup metadata() {
+        return metadata;
+    }
+
+    public Service<GatewayParts> gateway(int index) {
+        return gateways.get(index);
+    }
+
+    public Service<Front> front() {
+        return front;
+    }
+
+    public ForwardReceiver receiver() {
+        return receiver;
+    }
+}

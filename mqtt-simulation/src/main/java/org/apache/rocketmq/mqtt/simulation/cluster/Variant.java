@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Flavour;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.Replication;
+
+/**
+ * How the cluster of a run is set up.
+ *
+ * @param keys the configuration keys that do not have their default
+ */
+public record Variant(List<BrokerSetup> brokers, SortedMap<String, String> keys) {
+    private static final BrokerSetup PLAIN_BROKER = BrokerSetup.plain(Flavour.V5);
+
+    public static Variant plain() {
+        return new Variant(List.of(PLAIN_BROKER), new TreeMap<>());
+    }
+
+    public static Variant random(RandomGenerator random) {
+        List<BrokerSetup> brokers = Stream.generate(() -> BrokerSetup.random(random))
+                .limit(random.nextInt(3) == 0 ? 2 : 1)
+                .toList();
+        SortedMap<String, String> keys = new TreeMap<>();
+        if (brokers.stream().allMatch(Variant::confirmsReplication)) {
+            sometimes(random, 50, keys, "waitForSlave", "true");
+        }
+        sometimes(random, 20, keys, "maxFileLightQueues", "4", "30"); // buckets, at once or during the run
+        sometimes(random, 20, keys, "deliverFromMemory", "false");
+        sometimes(random, 30, keys, "nodeLeaseMs", "4000", "4000", "25000");
+        sometimes(random, 20, keys, "maxInflight", "1", "4");
+        sometimes(random, 15, keys, "routeGraceMs", "0", "500");
+        sometimes(random, 15, keys, "retryIntervalSeconds", "5");
+        sometimes(random, 20, keys, "snapshotEntries", "100");
+        sometimes(random, 15, keys, "clientEvents", "true");
+        sometimes(random, 30, keys, "nettyWorkerThreadNum", "1");
+        return new Variant(brokers, keys);
+    }
+
+    private static boolean confirmsReplication(BrokerSetup broker) {
+        return broker.replication() == Replication.SYNC_SLAVE || broker.replication() == Replication.CONTROLLER;
+    }
+
+    private static void sometimes(
+            RandomGenerator random, int percent, Map<String, String> keys, String key, String... values) {
+        if (random.nextInt(100) < percent) {
+            keys.put(key, values[random.nextInt(values.length)]);
+        }
+    }
+
+    /** The variants that are one step nearer to {@link #plain}. */
+    public List<Variant> simpler() {
+        List<Variant> all = new ArrayList<>();
+        for (String key : keys.keySet()) {
+            SortedMap<String, String> fewer = new TreeMap<>(keys);
+            fewer.remove(key);
+            all.add(new Variant(brokers, fewer));
+        }
+        if (brokers.size() > 1) {
+            brokers.forEach(broker -> all.add(new Variant(List.of(broker), keys)));
+        } else if (!brokers.contains(PLAIN_BROKER) && !keys.containsKey("waitForSlave")) {
+            all.add(new Variant(List.of(PLAIN_BROKER), keys));
+        }
+        return all;
+    }
+
+    @Override
+    public String toString() {
+        return "brokers " + brokers + (keys.isEmpty() ? "" : ", keys " + keys);
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+
+/**
+ * The wall clock of a machine jumps, and jumps back at the end.
+ *
+ * @param driftPerMille how much faster both clocks of the machine run meanwhile
+ */
+public record ClockFault(Duration at, Target target, Duration jump, int driftPerMille, Duration lasts)
+        implements Fault {
+    @Override
+    public void inject(Cluster cluster, FaultLog log) {
+        Machine machine = target.machines(cluster).get(0);
+        machine.jumpWallClock(jump);
+        machine.setClockRate(1 + driftPerMille / 1_000.0);
+        cluster.world().after(lasts, () -> {
+            machine.setClockRate(1);
+            machine.jumpWallClock(Duration.ofMillis(cluster.clients().millis() - machine.millis()));
+        });
+        log.add(Disturbance.Kind.CLOCK_SKEW, target.gatewayOrAny(), Disturbance.ANY, lasts);
+    }
+
+    @Override
+    public Fault lasting(Duration time) {
+        return new ClockFault(at, target, jump, driftPerMille, time);
+    }
+
+    @Override
+    public String toString() {
+        return "the clock of " + target + " is " + Durations.text(jump.abs())
+                + (jump.isNegative() ? " behind" : " ahead")
+                + (driftPerMille == 0 ? "" : " and drifts by " + driftPerMille + " per mille") + " for "
+                + Durations.text(lasts);
+    }
+}

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import java.util.List;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+
+/** A step that disturbs the cluster, and heals by itself. Faults may overlap. */
+public sealed interface Fault extends Step
+        permits ClockFault, MemberFault, NameServerFault, NetworkFault, ServerFault, StorageFault {
+    Duration lasts();
+
+    /** The same fault with another duration. */
+    Fault lasting(Duration time);
+
+    void inject(Cluster cluster, FaultLog log);
+
+    @Override
+    default List<Step> simpler() {
+        return lasts().toMillis() < 200 ? List.of() : List.of(lasting(Duration.ofMillis(lasts().toMillis() / 2)));
+    }
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+
+/** Chooses the faults of a run. */
+public final class FaultChoice {
+    private static final int FIRST_MILLIS = 2_000;
+    private static final int MOST_FAULTS = 6;
+    private static final int MOST_DRIFT_PER_MILLE = 40;
+
+    private final RandomGenerator random;
+    private final int brokers;
+
+    public FaultChoice(RandomGenerator random, int brokers) {
+        this.random = random;
+        this.brokers = brokers;
+    }
+
+    /** One seed in ten has none, and one in ten all. */
+    public List<Family> families() {
+        return switch (random.nextInt(10)) {
+            case 0 -> List.of();
+            case 1 -> List.of(Family.values());
+            default ->
+                Stream.generate(() -> oneOf(Family.values()))
+                        .limit(random.nextInt(1, 5))
+                        .toList();
+        };
+    }
+
+    /** The faults begin within the given time. Many begin during the previous one, or while the cluster recovers from it. */
+    public List<Fault> faults(List<Family> families, Duration begin, long millis) {
+        List<Fault> faults = new ArrayList<>();
+        long next = millis;
+        for (int left = families.isEmpty() ? 0 : 1 + random.nextInt(MOST_FAULTS); left > 0; left--) {
+            long at = next < millis ? next : random.nextLong(FIRST_MILLIS, millis);
+            Duration lasts = Durations.random(random);
+            faults.addAll(of(families.get(random.nextInt(families.size())), begin.plusMillis(at), lasts));
+            next = switch (random.nextInt(4)) {
+                case 0 -> at + random.nextLong(lasts.toMillis());
+                case 1 -> at + lasts.toMillis() + random.nextInt(1_000);
+                default -> millis;
+            };
+        }
+        return faults;
+    }
+
+    private List<Fault> of(Family family, Duration at, Duration lasts) {
+        Target gateway = Target.gateway(random.nextInt(Cluster.GATEWAYS));
+        Target peer = Target.gateway(gateway.index() + 1);
+        Target otherPeer = Target.gateway(gateway.index() + 2);
+        Target master = Target.master(random.nextInt(brokers));
+        Target follower = new Target(Target.Role.FOLLOWER, random.nextInt(Cluster.MEMBERS - 1));
+        return switch (family) {
+            case CRASH ->
+                List.of(new ServerFault(at, gateway, oneOf(ServerFault.How.CRASH, ServerFault.How.POWER_OFF), lasts));
+            case PAUSE ->
+                List.of(new ServerFault(at, gateway, oneOf(ServerFault.How.PAUSE, ServerFault.How.STARVE), lasts));
+            case PLANNED ->
+                List.of(new ServerFault(at, gateway, oneOf(ServerFault.How.STOP, ServerFault.How.DRAIN), lasts));
+            case FRONT ->
+                random.nextInt(3) == 0
+                        ? cut(at, gateway, List.of(Target.FRONT), lasts)
+                        : List.of(new ServerFault(
+                                at,
+                                Target.FRONT,
+                                oneOf(
+                                        ServerFault.How.CRASH,
+                                        ServerFault.How.POWER_OFF,
+                                        ServerFault.How.PAUSE,
+                                        ServerFault.How.STOP),
+                                lasts));
+            case MEMBER ->
+                List.of(new MemberFault(
+                        at,
+                        oneOf(Target.LEADER, Target.LEADER, follower, Target.MEMBERS),
+                        oneOf(MemberFault.How.values()),
+                        lasts));
+            case BROKER -> List.of(new StorageFault(at, master, oneOf(BrokerFault.values()), lasts));
+            case FAILOVER -> failover(at, master, lasts);
+            case INDEX -> List.of(new StorageFault(at, master, BrokerFault.INDEX_LAG, lasts));
+            case NAME_SERVER ->
+                random.nextInt(3) == 0
+                        ? cut(at, gateway, List.of(Target.NAME_SERVER), lasts)
+                        : List.of(new NameServerFault(at, random.nextBoolean(), lasts));
+            case CLOCK ->
+                List.of(new ClockFault(
+                        at,
+                        oneOf(gateway, gateway, Target.LEADER, follower, master, Target.FRONT),
+                        Durations.random(random).multipliedBy(oneOf(-1, 1)),
+                        oneOf(0, 0, -MOST_DRIFT_PER_MILLE, MOST_DRIFT_PER_MILLE),
+                        lasts));
+            case META_LINK -> cut(at, gateway, List.of(oneOf(Target.MEMBERS, Target.LEADER)), lasts);
+            case PEER_LINK ->
+                cut(at, gateway, oneOf(List.of(peer), List.of(otherPeer), List.of(peer, otherPeer)), lasts);
+            case BROKER_LINK -> cut(at, gateway, List.of(master), lasts);
+            case CLIENT_LINK -> cut(at, oneOf(gateway, gateway, Target.FRONT), List.of(Target.CLIENTS), lasts);
+            case ISOLATION ->
+                cut(
+                        at,
+                        gateway,
+                        List.of(
+                                        Target.MEMBERS,
+                                        peer,
+                                        otherPeer,
+                                        oneOf(master, Target.FRONT),
+                                        Target.NAME_SERVER,
+                                        Target.CLIENTS)
+                                .subList(0, oneOf(2, 3, 3, 4, 6)),
+                        lasts);
+        };
+    }
+
+    private List<Fault> cut(Duration at, Target from, List<Target> to, Duration lasts) {
+        return List.of(new NetworkFault(
+                at,
+                from,
+                to,
+                random.nextInt(4) == 0 ? NetworkFault.How.PARTITION : oneOf(NetworkFault.How.values()),
+                lasts));
+    }
+
+    /** A master that only the controller cannot reach is replaced while it still takes messages. */
+    private List<Fault> failover(Duration at, Target master, Duration lasts) {
+        Duration lag = Duration.ofMillis(random.nextInt(10, 3_000));
+        return List.of(
+                new StorageFault(at, master, BrokerFault.REPLICATION_LAG, lag.multipliedBy(2)),
+                random.nextInt(4) == 0
+                        ? new NetworkFault(at, master, List.of(Target.NAME_SERVER), NetworkFault.How.PARTITION, lasts)
+                        : new StorageFault(at.plus(lag), master, BrokerFault.FAILOVER, lasts));
+    }
+
+    @SafeVarargs
+    private <T> T oneOf(T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}

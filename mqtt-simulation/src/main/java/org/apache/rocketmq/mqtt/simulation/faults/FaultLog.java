@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
+
+/** Records from when to when each fault disturbs the cluster. The checks excuse nothing outside these times. */
+public final class FaultLog {
+    private static final Duration CHECK = Duration.ofMillis(50);
+
+    private final World world;
+    private final MetaGroup metadata;
+    private final List<Disturbance> all = new ArrayList<>();
+    private final List<Integer> open = new ArrayList<>();
+    private final long[] memberFailsUntil = new long[Cluster.MEMBERS];
+    private boolean lacksMetadata;
+
+    public FaultLog(Cluster cluster) {
+        world = cluster.world();
+        metadata = cluster.metadata();
+        watchMetadata();
+    }
+
+    /** Those that have not ended yet last until now. */
+    public List<Disturbance> disturbances() {
+        open.forEach(this::extend);
+        return List.copyOf(all);
+    }
+
+    public boolean isHealed() {
+        return open.isEmpty() && failingMembers() == 0;
+    }
+
+    void add(Kind kind, int gateway, int other, Duration lasts) {
+        add(kind, gateway, other, lasts, () -> true);
+    }
+
+    /** @param isHealed is asked after the duration, until it is true */
+    void add(Kind kind, int gateway, int other, Duration lasts, BooleanSupplier isHealed) {
+        int index = all.size();
+        all.add(new Disturbance(kind, gateway, other, world.nanos(), world.nanos()));
+        open.add(index);
+        endAfter(lasts, index, isHealed);
+    }
+
+    private void endAfter(Duration time, int index, BooleanSupplier isHealed) {
+        world.after(time, () -> {
+            if (isHealed.getAsBoolean()) {
+                extend(index);
+                open.remove(Integer.valueOf(index));
+                world.note("healed: " + all.get(index));
+            } else {
+                endAfter(CHECK, index, isHealed);
+            }
+        });
+    }
+
+    private void extend(int index) {
+        Disturbance known = all.get(index);
+        all.set(index, new Disturbance(known.kind(), known.gateway(), known.other(), known.from(), world.nanos()));
+    }
+
+    /** The fault of a member counts only while it leads, or while a second member fails too. */
+    void addMember(int member, Duration lasts) {
+        memberFailsUntil[member] = Math.max(memberFailsUntil[member], world.nanos() + lasts.toNanos());
+        checkMetadata();
+    }
+
+    private void watchMetadata() {
+        checkMetadata();
+        world.after(CHECK, this::watchMetadata);
+    }
+
+    private void checkMetadata() {
+        if (!lacksMetadata && !hasMetadata()) {
+            lacksMetadata = true;
+            add(Kind.META_CUT, Disturbance.ANY, Disturbance.ANY, CHECK, () -> {
+                lacksMetadata = !hasMetadata();
+                return !lacksMetadata;
+            });
+        }
+    }
+
+    private boolean hasMetadata() {
+        OptionalInt leader = metadata.leader();
+        return leader.isPresent()
+                && memberFailsUntil[leader.getAsInt()] <= world.nanos()
+                && failingMembers() <= Cluster.MEMBERS / 2;
+    }
+
+    private long failingMembers() {
+        return Arrays.stream(memberFailsUntil)
+                .filter(until -> until > world.nanos())
+                .count();
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
+import org.apache.rocketmq.mqtt.simulation.meta.MetaGroup;
+
+/** A fault of metadata members. */
+public record MemberFault(Duration at, Target members, How how, Duration lasts) implements Fault {
+    public enum How {
+        CRASH("is killed, and is down"),
+        PAUSE("is suspended"),
+        ISOLATE("is cut off from all machines"),
+        SPLIT("is cut off from the other members"),
+        SLOW_DISK("has a slow disk");
+
+        private final String text;
+
+        How(String text) {
+            this.text = text;
+        }
+    }
+
+    @Override
+    public void inject(Cluster cluster, FaultLog log) {
+        MetaGroup group = cluster.metadata();
+        for (Machine machine : members.machines(cluster)) {
+            int member = cluster.members().indexOf(machine);
+            switch (how) {
+                case CRASH -> {
+                    group.crash(member);
+                    cluster.world().after(lasts, () -> group.restart(member));
+                }
+                case PAUSE -> group.process(member).pause(lasts);
+                case ISOLATE -> cluster.network().isolate(machine, lasts);
+                case SPLIT ->
+                    cluster.members().stream()
+                            .filter(other -> !other.equals(machine))
+                            .forEach(other -> cluster.network().partition(machine, other, lasts));
+                case SLOW_DISK -> {
+                    group.delayDisk(member, lasts.dividedBy(4));
+                    cluster.world()
+                            .after(lasts.minus(lasts.dividedBy(4)), () -> group.delayDisk(member, Duration.ZERO));
+                }
+            }
+            log.addMember(member, lasts);
+        }
+    }
+
+    @Override
+    public Fault lasting(Duration time) {
+        return new MemberFault(at, members, how, time);
+    }
+
+    @Override
+    public String toString() {
+        return members + " " + how.text + " for " + Durations.text(lasts);
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.faults;
+
+import java.time.Duration;
+import java.util.Locale;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance;
+import org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
+
+/** A fault of a broker. */
+public record StorageFault(Duration at, Target master, BrokerFault how, Duration lasts) implements Fault {
+    @Override
+    public void inject(Cluster cluster, FaultLog log) {
+        master.broker(cluster).inject(how, lasts);
+        Kind kind = how == BrokerFault.INDEX_LAG || how == BrokerFault.MISSED_WAKE_UPS
+                ? Kind.INDEX_LAG
+                : Kind.BROKER_FAILED;
+        log.add(kind, Disturbance.ANY, Disturbance.ANY, lasts, cluster.rocketMq()::isHealthy);
+    }
+
+    @Override
+    public Fault lasting(Duration time) {
+        return new StorageFault(at, master, how, time);
+    }
+
+    @Override
+    public String toString() {
+        return master + ": " + how.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " for " + Durations.text(lasts);
+    }
+}

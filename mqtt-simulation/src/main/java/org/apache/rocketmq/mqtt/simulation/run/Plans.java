@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Workload;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.Family;
+import org.apache.rocketmq.mqtt.simulation.faults.Fault;
+import org.apache.rocketmq.mqtt.simulation.faults.FaultChoice;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.SeededRandom;
+import org.apache.rocketmq.mqtt.simulation.kernel.Shrinker;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the plan of a run from its seed. */
+public final class Plans {
+    /** The cluster has started by then, so a story has the same times as the log. */
+    static final Duration BEGIN = Duration.ofSeconds(5);
+
+    static final int SHRINK_RUNS = 150;
+
+    private static final int SHORTEST_MILLIS = 15_000;
+    private static final int LONGEST_MILLIS = 35_000;
+
+    private Plans() {}
+
+    public static Plan<Variant> of(long seed) {
+        return of(seed, null, null);
+    }
+
+    /** The seed chooses what is null. */
+    public static Plan<Variant> of(long seed, @Nullable Variant wanted, @Nullable List<Family> families) {
+        Variant variant = wanted == null ? Variant.random(new SeededRandom(seed, "variant")) : wanted;
+        long millis = new SeededRandom(seed, "length").nextInt(SHORTEST_MILLIS, LONGEST_MILLIS);
+        FaultChoice choice = new FaultChoice(
+                new SeededRandom(seed, "faults"), variant.brokers().size());
+        List<Fault> faults = choice.faults(families == null ? choice.families() : families, BEGIN, millis);
+        Workload workload = new Workload(new SeededRandom(seed, "workload"));
+        List<ClientStep> load = new ArrayList<>(workload.steps(Duration.ofMillis(millis)));
+        for (Fault fault : faults) {
+            Duration from = fault.at().minus(BEGIN);
+            load.addAll(workload.during(from, from.plus(fault.lasts())));
+        }
+        List<Step> steps = new ArrayList<>(faults);
+        load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
+        return new Plan<>(seed, variant, steps);
+    }
+
+    /** A shorter plan that still has a finding of this kind. */
+    public static Plan<Variant> shrink(Plan<Variant> plan, String kind, int maxRuns) {
+        Predicate<Plan<Variant>> fails = candidate -> Run.of(candidate).has(kind);
+        Plan<Variant> best = plan;
+        // Each fault that goes makes the further runs cheaper.
+        for (Step step : plan.steps()) {
+            if (step instanceof Fault) {
+                Plan<Variant> without = best.withSteps(
+                        best.steps().stream().filter(each -> !each.equals(step)).toList());
+                best = fails.test(without) ? without : best;
+            }
+        }
+        return withSimplestVariant(Shrinker.shrink(best, fails, maxRuns), fails);
+    }
+
+    private static Plan<Variant> withSimplestVariant(Plan<Variant> plan, Predicate<Plan<Variant>> fails) {
+        return plan.variant().simpler().stream()
+                .map(variant -> new Plan<>(plan.seed(), variant, plan.steps()))
+                .filter(fails)
+                .findFirst()
+                .map(simpler -> withSimplestVariant(simpler, fails))
+                .orElse(plan);
+    }
+}

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.apache.rocketmq.mqtt.launcher.config.Settings;
+import org.apache.rocketmq.mqtt.simulation.checks.Checks;
+import org.apache.rocketmq.mqtt.simulation.checks.Finding;
+import org.apache.rocketmq.mqtt.simulation.checks.Limits;
+import org.apache.rocketmq.mqtt.simulation.checks.Verdict;
+import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
+import org.apache.rocketmq.mqtt.simulation.clients.Clients;
+import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
+import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
+import org.apache.rocketmq.mqtt.simulation.faults.Fault;
+import org.apache.rocketmq.mqtt.simulation.faults.FaultLog;
+import org.apache.rocketmq.mqtt.simulation.history.History;
+import org.apache.rocketmq.mqtt.simulation.kernel.Failure;
+import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
+import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
+import org.apache.rocketmq.mqtt.simulation.kernel.Step;
+import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
+
+/** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
+public final class Run {
+    /** For the recovery of the servers, and again for the delivery of all that is due. */
+    private static final int PROGRESS_SECONDS = 180;
+
+    /** The errors with which a gateway tells its operator about a fault. All others are findings. */
+    private static final Pattern FAULT_REPORTS =
+            Pattern.compile("has lost its lease|has a stalled index|does not say where its commit log ends");
+
+    private final World world;
+    private final Cluster cluster;
+    private final Plan<Variant> plan;
+    private final List<Finding> findings = new ArrayList<>();
+    private final SortedMap<String, Long> counts = new TreeMap<>();
+
+    private Run(World world, Plan<Variant> plan) {
+        this.world = world;
+        this.plan = plan;
+        this.cluster = new Cluster(world, plan.variant());
+    }
+
+    public static Outcome of(Plan<Variant> plan) {
+        return of(plan, world -> {});
+    }
+
+    /** @param observer gets the world before its first event */
+    public static Outcome of(Plan<Variant> plan, Consumer<World> observer) {
+        try (World world = new World(plan.seed())) {
+            observer.accept(world);
+            return new Run(world, plan).run();
+        }
+    }
+
+    private Outcome run() {
+        try {
+            if (cluster.start()) {
+                performAndJudge();
+            } else {
+                world.fail("no-start", String.join("; ", cluster.problems()));
+            }
+        } catch (RuntimeException e) { // the other seeds of a search must still run
+            world.fail(Failure.UNCAUGHT, "the run", e);
+        }
+        world.failures().stream()
+                .filter(failure -> !reportsFault(failure))
+                .forEach(failure -> findings.add(findingOf(failure)));
+        counts.putAll(cluster.counts().all());
+        counts.put("events", world.events());
+        return new Outcome(findings, counts, Duration.ofNanos(world.nanos()), world.traceHash());
+    }
+
+    private void performAndJudge() {
+        world.runFor(Plans.BEGIN.minusNanos(world.nanos()));
+        FaultLog faults = new FaultLog(cluster);
+        Clients clients = newClients();
+        Checks checks = new Checks(clients.history(), limits(), faults::disturbances);
+        Duration end = Duration.ZERO;
+        for (Step step : plan.steps()) {
+            world.after(step.at().minus(Plans.BEGIN), () -> perform(step, clients, faults));
+            end = Collections.max(
+                    List.of(end, step instanceof Fault fault ? step.at().plus(fault.lasts()) : step.at()));
+        }
+        world.runFor(end.minus(Plans.BEGIN));
+        if (!await(() -> faults.isHealed() && cluster.problems().isEmpty())) {
+            world.fail("no-recovery", PROGRESS_SECONDS + " s after the last fault: " + cluster.problems());
+            return;
+        }
+        world.note("all faults have healed");
+        clients.calm();
+        boolean isSettled = await(checks::isSettled);
+        Verdict verdict = checks.judge();
+        findings.addAll(verdict.findings());
+        counts.putAll(verdict.counts());
+        if (!isSettled && findings.isEmpty()) {
+            world.fail("no-progress", "the clients still wait " + PROGRESS_SECONDS + " s after the recovery");
+        }
+    }
+
+    private void perform(Step step, Clients clients, FaultLog faults) {
+        if (step instanceof Fault fault) {
+            world.note("FAULT " + fault);
+            counts.merge("faults", 1L, Long::sum);
+            fault.inject(cluster, faults);
+        } else {
+            world.note("STEP " + step);
+            clients.perform(((ClientStep) step).action());
+        }
+    }
+
+    private boolean await(BooleanSupplier condition) {
+        for (int second = 0; second < PROGRESS_SECONDS; second++) {
+            world.runFor(Duration.ofSeconds(1));
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Limits limits() {
+        Settings settings = cluster.settings();
+        return new Limits(
+                settings.metadata().own().timing().nodeLease(),
+                settings.connect().commitInterval(),
+                settings.connect().retryAfter(),
+                plan.variant().brokers().size(),
+                !settings.metadata().holdsFeatures());
+    }
+
+    private Clients newClients() {
+        SimProcess process = cluster.clients().newProcess("clients");
+        RocketMq rocketMq = cluster.rocketMq();
+        Clients clients = new Clients(process, cluster.network().of(process), cluster.endpoints(), rocketMq::send);
+        History history = clients.history();
+        rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
+        rocketMq.onStored(message -> history.stored(message.properties(), message.body()));
+        return clients;
+    }
+
+    private boolean reportsFault(Failure failure) {
+        return failure.kind().equals(Failure.ERROR_LOG)
+                && FAULT_REPORTS.matcher(failure.text()).find()
+                && plan.steps().stream()
+                        .anyMatch(step -> step instanceof Fault && step.at().toNanos() <= failure.nanos());
+    }
+
+    private static Finding findingOf(Failure failure) {
+        Throwable cause = failure.cause();
+        String place = cause == null || cause.getStackTrace().length == 0 ? "" : " at " + cause.getStackTrace()[0];
+        return new Finding(failure.kind(), failure + place);
+    }
+}

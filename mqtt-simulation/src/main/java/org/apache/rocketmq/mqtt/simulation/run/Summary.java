@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.simulation.run;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.rocketmq.mqtt.simulation.checks.Finding;
+
+/** Adds up the outcomes of many seeds. */
+final class Summary {
+    private static final int SEEDS_SHOWN = 12;
+
+    private final SortedMap<String, List<Long>> seedsByKind = new TreeMap<>();
+    private final SortedMap<String, Long> counts = new TreeMap<>();
+    private Duration simulated = Duration.ZERO;
+    private long seeds;
+    private long failed;
+
+    /** @param findings those of the outcome that count */
+    void add(long seed, Outcome outcome, List<Finding> findings) {
+        seeds++;
+        failed += findings.isEmpty() ? 0 : 1;
+        simulated = simulated.plus(outcome.simulated());
+        outcome.counts().forEach((name, count) -> counts.merge(name, count, Long::sum));
+        findings.stream()
+                .map(Finding::kind)
+                .distinct()
+                .forEach(kind -> seedsByKind
+                        .computeIfAbsent(kind, first -> new ArrayList<>())
+                        .add(seed));
+    }
+
+    boolean hasFindings() {
+        return failed > 0;
+    }
+
+    void printCounts(PrintWriter out) {
+        counts.forEach((name, count) -> out.printf(Locale.ROOT, "%,14d  %s%n", count, name));
+    }
+
+    void print(PrintWriter out, Duration elapsed) {
+        seedsByKind.forEach((kind, failing) -> out.printf(
+                Locale.ROOT,
+                "%6d  %-24s %s%n",
+                failing.size(),
+                kind,
+                failing.stream().limit(SEEDS_SHOWN).map(String::valueOf).collect(Collectors.joining(","))));
+        out.printf(
+                Locale.ROOT,
+                "%d seeds, %d with findings; %d faults; %d simulated seconds in %.1f s, %.0f a second%n",
+                seeds,
+                failed,
+                counts.getOrDefault("faults", 0L),
+                simulated.toSeconds(),
+                elapsed.toMillis() / 1e3,
+                (double) simulated.toNanos() / elapsed.toNanos());
+    }
+}
