@@ -80,6 +80,13 @@
       <allow pkg="com.google.common.cache"/>
     </subpackage>
 
+    <!-- Event loops own the state of the sends. -->
+    <subpackage name="send">
+      <allow pkg="io.netty.util.concurrent"/>
+      <allow pkg="com.google.common.cache"/>
+      <allow class="com.google.common.base.Ticker"/>
+    </subpackage>
+
     <!-- The only room that speaks RocketMQ's remoting. -->
     <subpackage name="broker">
       <allow pkg="org.apache.rocketmq.acl.common"/>

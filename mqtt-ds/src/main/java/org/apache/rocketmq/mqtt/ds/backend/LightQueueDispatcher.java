@@ -35,7 +35,7 @@ public final class LightQueueDispatcher {
     private final QueueDirectory queues;
     private final ArrivalListener arrivals;
     private final Predicate<String> indexed;
-    private final StoreRetries retries;
+    private final ShardWrites writes;
     private volatile Consumer<TopicName> observer = topic -> {};
 
     /** Stores a copy that only the given light queues contain. */
@@ -60,7 +60,7 @@ public final class LightQueueDispatcher {
         this.queues = queues;
         this.arrivals = arrivals;
         this.indexed = indexed;
-        this.retries = new StoreRetries(scheduler, meters.discard("dispatch_refused"));
+        this.writes = new ShardWrites(scheduler, meters.discard("dispatch_refused"));
     }
 
     /**
@@ -100,22 +100,13 @@ public final class LightQueueDispatcher {
     <T> CompletionStage<T> untilDone(
             Message message, ShardAssignment assignment, Supplier<CompletionStage<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        retries.store(message, assignment, true, repeated -> request.get().thenAccept(result::complete), done);
-        return done.thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
+        return writes.run(message, assignment, repeated -> request.get().thenAccept(result::complete)).thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
     }
 
     /** Completes when the copy is stored or refused for good; fails if the assignment ends before. */
     CompletionStage<Void> copy(
             Message message, Set<QueueName> missing, String key, boolean again, ShardAssignment assignment) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
         // The store may keep the message until after the assignment, so it asks again before it sends.
-        retries.store(
-                message,
-                assignment,
-                again,
-                repeated -> store.store(message, missing, key, repeated, assignment::isActive),
-                done);
-        return done;
+        return writes.run(message, assignment, repeated -> store.store(message, missing, key, again || repeated, assignment::isActive));
     }
 }

@@ -22,14 +22,14 @@ final class RetainedMessageWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedMessageWriter.class);
 
     private final RetainedStore store;
-    private final StoreRetries retries;
+    private final ShardWrites writes;
     private final Meters.Counter stored;
     private final Meters.Counter noTopic;
     private final Map<TopicName, CompletableFuture<Void>> latest = new ConcurrentHashMap<>(); // bounded by the pulls
 
     RetainedMessageWriter(RetainedStore store, Scheduler scheduler, Meters meters) {
         this.store = store;
-        this.retries = new StoreRetries(scheduler, meters.discard("feed_retained_refused"));
+        this.writes = new ShardWrites(scheduler, meters.discard("feed_retained_refused"));
         this.stored = meters.counter("mqtt_feed_retained");
         this.noTopic = meters.discard("feed_retained_no_topic");
     }
@@ -53,12 +53,6 @@ final class RetainedMessageWriter {
         CompletableFuture<Void> before = latest.put(topic, done);
         CompletionStage<Void> earlier = before == null ? CompletableFuture.completedStage(null) : before;
         Origin origin = new Origin.Backend(received.getStoreTimestamp()); // does not replace a newer one
-        earlier.whenComplete((put, fault) -> retries.store(
-                message,
-                assignment,
-                false,
-                repeated -> store.put(message, origin).thenRun(stored::increment),
-                done));
-        return done.whenComplete((put, fault) -> latest.remove(topic, done));
+        return earlier.thenCompose(ended -> writes.run(message, assignment, repeated -> store.put(message, origin).thenRun(stored::increment))).whenComplete((put, fault) -> { latest.remove(topic, done); done.complete(null); });
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Announces the messages of backend services that ask for receipts. Any thread. */
 public final class ServiceReceipts {
-    private final StoreRetries retries;
+    private final ShardWrites writes;
     private volatile @Nullable Desk desk;
 
     @FunctionalInterface
@@ -27,7 +27,7 @@ public final class ServiceReceipts {
     }
 
     ServiceReceipts(Scheduler scheduler, Meters meters) {
-        this.retries = new StoreRetries(scheduler, meters.discard("receipt_deadline"));
+        this.writes = new ShardWrites(scheduler, meters.discard("receipt_deadline"));
     }
 
     /** To be called before messages are read. */
@@ -45,9 +45,6 @@ public final class ServiceReceipts {
         Set<QueueName> named = MessageCodec.queueNames(stored).stream()
                 .flatMap(name -> Stream.ofNullable(MessageCodec.queueName(name)))
                 .collect(Collectors.toSet());
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        retries.store(
-                message, assignment, false, again -> present.expect(message, stored.getStoreTimestamp(), named), done);
-        return done;
+        return writes.run(message, assignment, again -> present.expect(message, stored.getStoreTimestamp(), named));
     }
 }

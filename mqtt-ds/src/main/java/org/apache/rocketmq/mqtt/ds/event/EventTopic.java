@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -41,14 +44,14 @@ final class EventTopic implements EventSink {
     private static final int BYTES_OF_PROPERTIES = 500;
 
     private static final long SEND_MILLIS = 3_000;
-    private static final long RETRY_MILLIS = 1_000;
+    private static final Backoff PAUSES = new Backoff(1_000, 1_000);
 
     private final Supplier<String> keys;
     private final String topic;
     private final String gateway;
     private final TopicDirectory topics;
     private final SendCalls sender;
-    private final Scheduler scheduler;
+    private final Retry retry;
     private final Meters.Counter stored;
     private final Meters.Counter refused;
     private final LogThrottle log;
@@ -66,7 +69,7 @@ final class EventTopic implements EventSink {
         this.topics = topics;
         this.sender = calls.sends();
         this.keys = calls::newKey;
-        this.scheduler = scheduler;
+        this.retry = new Retry(PAUSES, scheduler::after);
         this.stored = meters.counter("mqtt_client_events", "to", "rocketmq");
         this.refused = meters.discard("client_event_refused");
     }
@@ -99,8 +102,8 @@ final class EventTopic implements EventSink {
         if (messages.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        return sendOnce(messages)
-                .thenCompose(unsent -> unsent.isEmpty() ? CompletableFuture.completedStage(null) : sendLater(unsent));
+        AtomicReference<List<Message>> left = new AtomicReference<>(messages);
+return retry.run(failures -> sendOnce(left.get()).thenAccept(unsent -> { left.set(unsent); if (!unsent.isEmpty()) { throw new GatewayException(Category.RETRY, unsent.size() + " events are not stored"); } }));
     }
 
     /** Never fails. @return the messages that must be sent again */
@@ -113,11 +116,7 @@ final class EventTopic implements EventSink {
                 });
     }
 
-    private CompletionStage<Void> sendLater(List<Message> messages) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        scheduler.after(RETRY_MILLIS, () -> send(messages).thenRun(() -> done.complete(null)));
-        return done;
-    }
+
 
     /** Never the default topic, which stores the messages of other missing topics: backend services read it. */
     private CompletionStage<TopicQueues> queues() {

@@ -66,7 +66,7 @@ record DispatchSearch(Cluster cluster, String dispatchTopic, Broker broker, Mess
     private CompletionStage<Optional<Found>> atAnyBroker(String key) {
         CompletionStage<Optional<Found>> found = at(broker, key);
         for (Broker other : cluster.answering()) {
-            if (other != broker) {
+            if (!other.equals(broker)) {
                 found = orElse(found, () -> at(other, key));
             }
         }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores messages without light queues. Messages that arrive while a queue has {@value #MOST_REQUESTS} requests in
  * flight are sent together as one RocketMQ batch, so that the rate of messages does not depend on the rate of requests.
- * Each event loop counts for itself, so that the answers reach the thread of their clients. Any thread.
+ * Each event loop counts for itself, so that the answers reach the thread of their clients. Only {@link SendLoop}s call it.
  */
 final class BatchSender {
 
@@ -29,7 +29,7 @@ final class BatchSender {
     private static final int MOST_MESSAGES = 256;
 
     private final SendCalls calls;
-    private final EventLoops loops;
+    private final SendLoops loops;
     private final long timeoutMillis;
     private final Map<LaneKey, Lane> lanes = new ConcurrentHashMap<>();
 
@@ -37,7 +37,7 @@ final class BatchSender {
     @SuppressWarnings("ThreadLocalUsage") // one for each gateway, and empty between the calls
     private final ThreadLocal<@Nullable Map<QueueAddress, List<Group>>> collected = new ThreadLocal<>();
 
-    BatchSender(SendCalls calls, EventLoops loops, long timeoutMillis) {
+    BatchSender(SendCalls calls, SendLoops loops, long timeoutMillis) {
         this.loops = loops;
         this.calls = calls;
         this.timeoutMillis = timeoutMillis;
@@ -91,10 +91,10 @@ final class BatchSender {
     }
 
     private Lane laneOf(QueueAddress queue) {
-        return lanes.computeIfAbsent(new LaneKey(queue, loops.current()), key -> new Lane(queue));
+        return lanes.computeIfAbsent(new LaneKey(queue, loops.ofCaller()), Lane::new);
     }
 
-    private record LaneKey(QueueAddress queue, @Nullable Executor loop) {}
+    private record LaneKey(QueueAddress queue, SendLoop loop) {}
 
     private CompletionStage<List<SendResponse>> request(QueueAddress queue, List<Content> messages) {
         return messages.size() == 1
@@ -141,25 +141,22 @@ final class BatchSender {
     private record Group(
             List<Content> messages, long bytes, boolean mayWait, CompletableFuture<List<SendResponse>> responses) {}
 
-    /** The groups for one queue that wait for a request. */
+    /** The groups for one queue that wait for a request. Its loop owns them. */
     private final class Lane {
 
-        private final QueueAddress queue;
+        private final QueueAddress queue; private final SendLoop loop;
         private final ArrayDeque<Group> waiting = new ArrayDeque<>();
         private int requests;
 
-        Lane(QueueAddress queue) {
-            this.queue = queue;
+        Lane(LaneKey key) { this.queue = key.queue; this.loop = key.loop;
         }
 
         void add(List<Group> groups) {
-            synchronized (this) {
-                waiting.addAll(groups);
+            waiting.addAll(groups);
                 if (waiting.size() > groups.size()) {
                     return; // they are sent with the first ones, or after them
                 }
-            }
-            loops.afterInput(this::sendWaiting); // other clients of the loop may add theirs
+            loop.post(this::sendWaiting); // other clients of the loop may add theirs
         }
 
         private void sendWaiting() {
@@ -169,17 +166,17 @@ final class BatchSender {
         }
 
         private void send(List<Group> groups) {
-            requestFor(queue, groups).whenComplete((responses, fault) -> {
+            requestFor(queue, groups).whenCompleteAsync((responses, fault) -> {
                 List<Group> unsent = answered(fault == null);
                 sendWaiting();
                 complete(groups, responses, fault);
                 unsent.forEach(group -> group.responses.completeExceptionally(
                         BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
-            });
+            }, loop);
         }
 
         /** Removes the waiting groups if the broker did not answer: another broker may take their messages. */
-        private synchronized List<Group> answered(boolean hasAnswer) {
+        private List<Group> answered(boolean hasAnswer) {
             requests--;
             List<Group> unsent = hasAnswer ? List.of() : List.copyOf(waiting);
             waiting.removeAll(unsent);
@@ -187,7 +184,7 @@ final class BatchSender {
         }
 
         /** The groups of the next request; none if it has to wait. */
-        private synchronized List<Group> next() {
+        private List<Group> next() {
             if (requests == MOST_REQUESTS || waiting.isEmpty()) {
                 return List.of();
             }

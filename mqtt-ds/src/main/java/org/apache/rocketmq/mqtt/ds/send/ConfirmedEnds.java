@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import java.util.concurrent.Executor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -12,25 +14,27 @@ import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
 /**
  * With {@code allAckInSyncStateSet}, a master indexes a message only when its slaves have it, and reports how far the
  * index is behind that offset instead of the end of the log. This class asks for the offset. Callers share the request
- * that is open: an early answer only makes them wait longer. Any thread; guarded by this.
+ * that is open: an early answer only makes them wait longer. Any thread; one loop owns the requests.
  */
 final class ConfirmedEnds {
 
+    private final Executor owner;
     private final BrokerAdmin admin;
     private final Map<Broker, CompletableFuture<Long>> requests = new HashMap<>();
 
-    ConfirmedEnds(BrokerAdmin admin) {
+    ConfirmedEnds(BrokerAdmin admin, Executor owner) {
+this.owner = owner;
         this.admin = admin;
     }
 
     /** The commit-log offset up to which the broker may index messages, or an earlier one. */
     CompletionStage<Long> ask(Broker broker) {
         return broker.capabilities().indexesAfterSlaves()
-                ? request(broker)
+                ? Stages.start(() -> request(broker), owner)
                 : CompletableFuture.completedStage(Long.MAX_VALUE);
     }
 
-    private synchronized CompletionStage<Long> request(Broker broker) {
+    private CompletionStage<Long> request(Broker broker) {
         return requests.compute(
                 broker,
                 (same, last) -> last == null || last.isDone()

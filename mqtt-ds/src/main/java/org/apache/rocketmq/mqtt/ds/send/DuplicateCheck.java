@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.concurrent.Executor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,12 +66,13 @@ final class DuplicateCheck {
             BiFunction<Broker, String, CompletionStage<?>> refresh,
             Scheduler scheduler,
             Meters meters) {
+Executor owner = new SendLoop(calls.sends().loop());
         this.calls = calls;
         this.refresh = refresh;
-        this.confirmedEnds = new ConfirmedEnds(calls.admin());
+        this.confirmedEnds = new ConfirmedEnds(calls.admin(), owner);
         this.scheduler = scheduler;
-        this.scanner = new KeyScanner(calls::pullFromMaster);
-        this.beforeStart = new KeysBeforeStart(calls::pullFromMaster, scanner);
+        this.scanner = new KeyScanner(calls::pullFromMaster, owner);
+        this.beforeStart = new KeysBeforeStart(calls::pullFromMaster, scanner, owner);
         this.checks = meters.counter("mqtt_store_searches");
         this.found = meters.counter("mqtt_store_searches_found");
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.concurrent.Executor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,12 +42,14 @@ final class KeyScanner {
 
     private record Search(String key, long from, long to, CompletableFuture<Optional<Long>> position) {}
 
+    private final Executor owner;
     private final Source source;
 
-    /** Searches that wait for the running scan of their queue. Guarded by itself. */
+    /** Searches that wait for the running scan of their queue. Only the owner uses them. */
     private final Map<QueueAddress, ArrayDeque<Search>> waiting = new HashMap<>();
 
-    KeyScanner(Source source) {
+    KeyScanner(Source source, Executor owner) {
+this.owner = owner;
         this.source = source;
     }
 
@@ -56,15 +59,7 @@ final class KeyScanner {
             return CompletableFuture.completedStage(Optional.empty());
         }
         Search search = new Search(key, from, to, new CompletableFuture<>());
-        synchronized (waiting) {
-            ArrayDeque<Search> others = waiting.get(queue);
-            if (others != null) {
-                others.add(search);
-                return search.position();
-            }
-            waiting.put(queue, new ArrayDeque<>());
-        }
-        scan(queue, List.of(search));
+        owner.execute(() -> { ArrayDeque<Search> others = waiting.putIfAbsent(queue, new ArrayDeque<>()); if (others == null) { scan(queue, List.of(search)); } else { others.add(search); } });
         return search.position();
     }
 
@@ -75,7 +70,7 @@ final class KeyScanner {
         Map<String, Long> found = new HashMap<>();
         CompletionStage<Void> scan = CompletableFuture.completedFuture(queue)
                 .thenCompose(begun -> scan(queue, filter(keys), keys, from, to, found));
-        CompletionStage<Void> unused = scan.whenComplete((done, fault) -> {
+        CompletionStage<Void> unused = scan.whenCompleteAsync((done, fault) -> {
             List<Search> next = nextBatch(queue);
             if (next != null) {
                 scan(queue, next);
@@ -87,12 +82,11 @@ final class KeyScanner {
                     search.position().completeExceptionally(fault);
                 }
             }
-        });
+        }, owner);
     }
 
     private @Nullable List<Search> nextBatch(QueueAddress queue) {
-        synchronized (waiting) {
-            ArrayDeque<Search> others = waiting.getOrDefault(queue, new ArrayDeque<>());
+        ArrayDeque<Search> others = waiting.getOrDefault(queue, new ArrayDeque<>());
             if (others.isEmpty()) {
                 waiting.remove(queue);
                 return null;
@@ -102,7 +96,6 @@ final class KeyScanner {
                 next.add(others.remove());
             }
             return next;
-        }
     }
 
     private static PullFilter filter(Set<String> keys) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.internal.Stages;
+import java.util.concurrent.Executor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,10 +33,11 @@ final class KeysBeforeStart {
     /** A range of more messages is halved if the index may lack some: it may have all of one half. */
     private static final int MOST_UNDIVIDED = 1_000;
 
+    private final Executor owner;
     private final KeyScanner.Source source;
     private final KeyScanner scanner;
 
-    /** In the order of their last use. Guarded by itself. */
+    /** In the order of their last use. Only the owner uses them. */
     private final Map<QueueAddress, Reading> readings = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Reading(long bootMillis, long logGeneration, CompletableFuture<Hashes> hashes) {
@@ -78,7 +81,8 @@ final class KeysBeforeStart {
         }
     }
 
-    KeysBeforeStart(KeyScanner.Source source, KeyScanner scanner) {
+    KeysBeforeStart(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
+this.owner = owner;
         this.source = source;
         this.scanner = scanner;
     }
@@ -90,7 +94,7 @@ final class KeysBeforeStart {
      */
     CompletionStage<Optional<Long>> find(
             QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        return hashesOf(queue, bootMillis, index, end).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
+        return Stages.start(() -> hashesOf(queue, bootMillis, index, end), owner).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
     }
 
     /** Reads each message with the same hash, since other keys can have it, too. */
@@ -108,8 +112,7 @@ final class KeysBeforeStart {
     private CompletionStage<Hashes> hashesOf(
             QueueAddress queue, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
         Reading fresh = new Reading(bootMillis, queue.broker().logGeneration(), new CompletableFuture<>());
-        synchronized (readings) {
-            Reading known = readings.get(queue);
+        Reading known = readings.get(queue);
             if (known != null && known.serves(fresh)) {
                 return known.hashes();
             }
@@ -117,7 +120,6 @@ final class KeysBeforeStart {
             if (readings.size() > MOST_QUEUES) {
                 readings.remove(readings.keySet().iterator().next());
             }
-        }
         CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)
                 .thenCompose(Supplier::get)
                 .thenApply(Hashes::new)

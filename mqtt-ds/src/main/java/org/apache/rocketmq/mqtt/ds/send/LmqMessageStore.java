@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -64,11 +65,9 @@ public final class LmqMessageStore implements MessageStore {
     private final Meters.Counter lateAnswers;
     private final LongAdder appended = new LongAdder();
     private final AtomicLong pendingBytes = new AtomicLong();
-    private final ConcurrentMap<ClientId, PublisherSequence> sequences = new ConcurrentHashMap<>();
+    private final Owners<ClientId, Publication> sequences;
     private final Senders senders;
     private final @Nullable ReplicationWaiter replication;
-    private final BurstWriter bursts;
-    private final SharedBursts shared;
     private final WillBursts wills;
     private final ReferenceStore references;
     private final ReplySender replies;
@@ -90,15 +89,14 @@ public final class LmqMessageStore implements MessageStore {
         this.parents = directories.parents();
         this.queues = directories.queues();
         this.tracer = tracer;
-        this.replication =
-                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler) : null;
+        SendLoops loops = new SendLoops(cluster.eventLoops(), cluster.calls().sends().loop()); this.replication =
+                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler, loops.main) : null;
         SendContext context = new SendContext(
-                new ConcurrentHashMap<>(),
+                loops,
                 directories.topics(),
                 cluster.calls(),
                 new BatchSender(
-                        cluster.calls().sends(),
-                        cluster.eventLoops(),
+                        cluster.calls().sends(), loops,
                         settings.sendTimeout().toMillis()),
                 new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, scheduler, meters),
                 cluster::possible,
@@ -110,10 +108,10 @@ public final class LmqMessageStore implements MessageStore {
                 new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
                 new SendResultLog(meters, host::nanos),
                 replication);
-        this.senders = new Senders(context, settings, cluster, arrivals, new UnconfirmedMessages(host::nanos));
-        this.bursts = new BurstWriter(senders, directories.bursts(), meters);
-        this.shared = new SharedBursts(senders, bursts, meters);
-        this.wills = new WillBursts(senders, bursts);
+        this.senders = new Senders(context, new Owners<>((key, all) -> new OrderedSender(key, context, all)), settings, cluster, arrivals, new UnconfirmedMessages(new HostTicker(host)));
+        BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
+        SharedBursts shared = new SharedBursts(senders, bursts, meters);
+        this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all)); this.wills = new WillBursts(senders, bursts);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
@@ -244,7 +242,7 @@ public final class LmqMessageStore implements MessageStore {
 
     @Override
     public boolean isAnnouncing(ClientId publisher) {
-        return sequences.containsKey(publisher);
+        return sequences.has(publisher);
     }
 
     /** Publishing there needs no access rule, so only the gateways that wait for answers get the message. */
@@ -358,23 +356,15 @@ public final class LmqMessageStore implements MessageStore {
 
     private void storeInOrder(Publication publication) {
         ClientId publisher = publication.message().publisher();
-        if (publisher == null || (!publication.hasSubscribers() && !sequences.containsKey(publisher))) {
+        if (publisher == null || (!publication.hasSubscribers() && !sequences.has(publisher))) {
             storeAtOnce(publication);
             return;
         }
         senders.searchEarly(publication.original());
-        PublisherSequence sequence = sequenceOf(publisher);
-        while (!sequence.add(publication)) { // it has just ended
-            sequences.remove(publisher, sequence);
-            sequence = sequenceOf(publisher);
-        }
+        sequences.add(publisher, publication);
     }
 
-    private PublisherSequence sequenceOf(ClientId publisher) {
-        return sequences.computeIfAbsent(
-                publisher,
-                key -> new PublisherSequence(key, senders, bursts, shared, ended -> sequences.remove(key, ended)));
-    }
+
 
     /** Keeps only the order of the message's topic. */
     private void storeAtOnce(Publication publication) {

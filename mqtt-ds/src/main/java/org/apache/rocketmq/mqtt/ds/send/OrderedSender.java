@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +24,9 @@ import org.slf4j.LoggerFactory;
  * Sends the messages of one publisher to one topic in order [MQTT-4.6.0-5], each until it is stored or late. A late
  * message is dropped together with the messages queued after it. Several messages are in flight together if that cannot
  * change their order: see {@link SendAttempts#canLead}. The next ones follow when all of them are answered. Lives while
- * it has messages. Guarded by this; futures complete outside the lock, in the order of the messages.
+ * it has messages. Its loop owns it and its messages, and completes their futures in the order of the messages.
  */
-final class OrderedSender {
+final class OrderedSender extends Owners.Owner<List<Outgoing>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderedSender.class);
     private static final Backoff RETRIES = new Backoff(20, 1_000);
@@ -37,8 +38,8 @@ final class OrderedSender {
     private final SendContext context;
     private final SendAttempts attempts;
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
-    private boolean ended;
-    private int failures; // owned by the thread that sends the oldest message
+    private final Owners<Key, List<Outgoing>> owners;
+private int failures;
 
     /** Messages with the same key stay in order. Copies for backend services have no publisher. */
     record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
@@ -73,30 +74,20 @@ final class OrderedSender {
         }
     }
 
-    OrderedSender(Key key, SendContext context) {
+    OrderedSender(Key key, SendContext context, Owners<Key, List<Outgoing>> owners) { super(context.loops().ofCaller()); this.owners = owners;
         this.key = key;
         this.context = context;
         this.attempts = new SendAttempts(key, context);
     }
 
-    /** Queues messages, and starts the search for those that may be stored already. False if the sender has ended. */
-    boolean add(List<Outgoing> messages) {
+    /** Queues messages, and starts the search for those that may be stored already. */
+@Override void add(List<Outgoing> messages) {
         for (Outgoing each : messages) {
             if (each.needsSearch()) {
                 attempts.searchEarly(each);
             }
         }
-        synchronized (this) {
-            if (ended) {
-                return false;
-            }
-            waiting.addAll(messages);
-            if (waiting.size() > messages.size()) {
-                return true;
-            }
-        }
-        sendFrom(messages.get(0));
-        return true;
+        waiting.addAll(messages); if (waiting.size() == messages.size()) { sendFrom(messages.get(0)); }
     }
 
     /** Sends the oldest message, and others with it if possible. */
@@ -109,22 +100,18 @@ final class OrderedSender {
         CompletionStage<TopicQueues> queues = known == null
                 ? context.topics().resolveInTime(key.parent(), oldest.nanosLeft())
                 : CompletableFuture.completedStage(known);
-        queues.thenApply(found -> {
-                    QueueAddress home = attempts.home(found, oldest);
-                    List<Outgoing> together = together(oldest, home);
-                    return new Flight(together, attempts.start(together, found, home));
-                })
-                .whenComplete((flight, fault) -> {
+        queues.thenApplyAsync(found -> { QueueAddress home = attempts.home(found, oldest); List<Outgoing> together = together(oldest, home); return new Flight(together, attempts.start(together, found, home)); }, loop)
+                .whenCompleteAsync((flight, fault) -> {
                     if (fault == null) {
                         awaitResult(flight, 0);
                     } else {
                         onFailure(oldest, GatewayException.of(fault));
                     }
-                });
+                }, loop);
     }
 
     /** The oldest message, and the ones behind it that may be in flight with it. */
-    private synchronized List<Outgoing> together(Outgoing oldest, @Nullable QueueAddress home) {
+    private List<Outgoing> together(Outgoing oldest, @Nullable QueueAddress home) {
         if (waiting.size() == 1 || home == null || !attempts.canLead(oldest, home)) {
             return List.of(oldest);
         }
@@ -162,7 +149,7 @@ final class OrderedSender {
     /** Handles the results in the order of the messages, so that they are acknowledged in this order. */
     private void awaitResult(Flight flight, int index) {
         Outgoing message = flight.messages.get(index);
-        flight.results.get(index).whenComplete((stored, fault) -> {
+        flight.results.get(index).whenCompleteAsync((stored, fault) -> {
             if (flight.failure != null) {
                 onResultAfterFailure(message, stored);
             } else if (fault == null) {
@@ -180,7 +167,7 @@ final class OrderedSender {
             } else {
                 onResults(flight);
             }
-        });
+        }, loop);
     }
 
     /** Whether the message is not sent again. */
@@ -203,7 +190,7 @@ final class OrderedSender {
     private static void checkOrder(Flight flight, Stored stored) {
         Stored last = flight.last;
         if (last != null
-                && last.broker() == stored.broker()
+                && last.broker().equals(stored.broker())
                 && stored.position() >= 0
                 && stored.position() < last.position()) {
             stored.broker().changedOrder();
@@ -232,23 +219,19 @@ final class OrderedSender {
         }
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]
-        } else if (retry && !message.isLate()) {
-            context.scheduler().after(RETRIES.pauseMillis(failures++), () -> sendFrom(message));
         } else {
-            drop(message, retry, fault);
+new Retry(RETRIES, (millis, task) -> context.scheduler().after(millis, () -> loop.execute(task)), () -> !message.isLate())
+.after(fault, failures, () -> sendAgain(message), () -> drop(message, retry, fault));
         }
     }
 
-    private void drop(Outgoing message, boolean withFollowers, GatewayException fault) {
-        List<Outgoing> dropped;
-        Outgoing next;
-        synchronized (this) {
-            dropped = withFollowers ? withFollowers(message) : List.of(message);
-            next = removeAndPeek(dropped);
-        }
+    private void sendAgain(Outgoing message) { failures++; sendFrom(message); }
+
+private void drop(Outgoing message, boolean withFollowers, GatewayException fault) {
+        List<Outgoing> dropped = withFollowers ? withFollowers(message) : List.of(message); Outgoing next = removeAndPeek(dropped);
         dropped.forEach(each -> each.stored.completeExceptionally(fault));
         if (next != null && fault.category() == Category.UNWANTED) {
-            context.scheduler().after(0, () -> sendFrom(next)); // limits the stack: the next may be unwanted, too
+            loop.post( () -> sendFrom(next)); // limits the stack: the next may be unwanted, too
         } else if (next != null) {
             sendFrom(next);
         }
@@ -261,16 +244,9 @@ final class OrderedSender {
                 .toList();
     }
 
-    /** Removes messages and returns the next one to send; null if the sender has ended. */
+    /** Removes messages and returns the next one to send; null if there is none. */
     private @Nullable Outgoing removeAndPeek(List<Outgoing> done) {
-        synchronized (this) {
-            done.forEach(waiting::removeFirstOccurrence);
-            if (!waiting.isEmpty()) {
-                return waiting.peekFirst();
-            }
-            ended = true;
-        }
-        context.senders().remove(key, this);
-        return null;
+        done.forEach(waiting::removeFirstOccurrence);
+            if (waiting.isEmpty()) { owners.release(key, this); } return waiting.peekFirst();
     }
 }

@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  * If the broker keeps the order of its requests, messages of one topic do not wait, but follow each other to their
  * {@link OrderedSender}.
  *
- * <p>Lives while it has messages, or other gateways do not know of them. Guarded by this; one thread at a time runs its
- * steps, outside the lock.
+ * <p>Lives while it has messages, or other gateways do not know of them. Its loop owns it.
  */
-final class PublisherSequence {
+final class PublisherSequence extends Owners.Owner<Publication> {
 
     /** A burst takes two requests after each other. */
     private static final int SMALLEST_BURST = 3;
@@ -40,7 +39,7 @@ final class PublisherSequence {
     private final Senders senders;
     private final BurstWriter bursts;
     private final SharedBursts shared;
-    private final Consumer<PublisherSequence> onEnd;
+    private final Owners<ClientId, Publication> owners;
     private final ArrayDeque<Publication> waiting = new ArrayDeque<>(2);
 
     /** Messages and bursts that are being stored. */
@@ -55,43 +54,35 @@ final class PublisherSequence {
     /** The light queues of the messages that they do not know of; null if these differ. */
     private @Nullable List<QueueName> lastQueues;
 
-    private boolean running;
-    private boolean ended;
+    /** Whether a step is being started. Messages that fail at once call back meanwhile. */
+private boolean running;
 
     PublisherSequence(
             ClientId publisher,
             Senders senders,
             BurstWriter bursts,
             SharedBursts shared,
-            Consumer<PublisherSequence> onEnd) {
+            Owners<ClientId, Publication> owners) {
+super(senders.context().loops().ofCaller());
         this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;
         this.shared = shared;
-        this.onEnd = onEnd;
+        this.owners = owners;
     }
 
-    /** @return false if the sequence has ended */
-    boolean add(Publication publication) {
-        synchronized (this) {
-            if (ended) {
-                return false;
-            }
-            waiting.addLast(publication);
-            if (waiting.size() > 1) {
-                return true; // the step that takes the first one goes on
-            }
-        }
-        shared.runAfterInput(this); // the packets that came with it can join its burst
-        return true;
-    }
+@Override void add(Publication publication) {
+waiting.addLast(publication);
+if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
+shared.runAfterInput(this); // the packets that came with it can join its burst
+}}
 
-    synchronized int waiting() {
+    int waiting() {
         return waiting.size();
     }
 
     /** The waiting messages, if they may be stored now in a burst with those of other publishers; otherwise null. */
-    synchronized @Nullable Share offer() {
+    @Nullable Share offer() {
         if (waiting.isEmpty() || waiting.size() > LARGEST_SHARE) {
             return null;
         }
@@ -105,32 +96,15 @@ final class PublisherSequence {
 
     /** A reference can name the unconfirmed messages of only one publisher. */
     private boolean mayStore(List<Publication> share) {
-        return !running
-                && storing == 0
+        return storing == 0
                 && (knownToPeers == null || haveLastQueues(share))
                 && !senders.unconfirmed().hasAnyOf(publisher);
     }
 
-    /**
-     * Removes offered messages, which must then be {@link #submitted} and {@linkplain #stored(Share) stored}.
-     *
-     * @return false if another thread was faster
-     */
-    @SuppressWarnings("ReferenceEquality")
-    synchronized boolean take(Share share) {
-        boolean isUnchanged = waiting.peekFirst() == share.messages().get(0) && mayStore(share.messages());
-        if (isUnchanged) {
-            running = true; // a later message without subscribers would not wait
-            storing++;
-            beginBurst(share.messages());
-        }
-        return isUnchanged;
-    }
+/** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
+void take(Share share) { beginBurst(share.messages()); }
 
-    /** The share is with its senders. The caller must {@link #run} the sequence afterwards. */
-    synchronized void submitted() {
-        running = false;
-    }
+
 
     /** All messages of the share are finished. */
     void stored(Share share) {
@@ -141,54 +115,32 @@ final class PublisherSequence {
         stored(queuesOf(share.messages()), first);
     }
 
-    void run() {
-        synchronized (this) {
-            if (running || ended) {
-                return; // the other thread sees the change
-            }
-            running = true;
-        }
-        for (Runnable step = nextStep(); step != null; step = nextStep()) {
-            step.run();
-        }
-    }
+void run() {
+if (running) { return; }
+running = true;
+boolean hasStarted = true;
+while (hasStarted && !waiting.isEmpty()) { hasStarted = start(waiting.getFirst()); }
+running = false;
+if (waiting.isEmpty() && storing == 0 && knownToPeers == null) { owners.release(publisher, this); }
+}
 
-    /** Null if nothing can be done now. */
-    private synchronized @Nullable Runnable nextStep() {
-        Publication next = waiting.peekFirst();
-        if (next == null && storing == 0 && knownToPeers == null && !ended) {
-            ended = true;
-            return () -> onEnd.accept(this);
-        }
-        if (next == null || (next.hasSubscribers() && mustWait(next))) {
-            running = false;
-            return null;
-        }
-        if (!next.hasSubscribers()) {
-            waiting.removeFirst();
-            return () -> senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
-        }
-        List<Publication> burst = storing == 0 ? burst() : List.of();
-        if (!burst.isEmpty() && knownToPeers != null && !haveLastQueues(burst)) {
-            running = false;
-            return null;
-        }
-        storing++;
-        if (burst.isEmpty()) {
-            waiting.removeFirst();
-            // The search for a repeated message may end with a copy, which later messages must not overtake.
-            openSender = next.original().outgoing().mayBeStored()
-                    ? null
-                    : next.original().sender();
-            lastQueues =
-                    (knownToPeers == null && storing == 1) || next.queues().equals(lastQueues) ? next.queues() : null;
-            return () -> store(next);
-        }
-        beginBurst(burst);
-        return () -> bursts.store(burst).whenComplete((done, fault) -> stored(queuesOf(burst), fault));
-    }
+/** Starts to store the first message, alone or in a burst. False if it has to wait. */
+private boolean start(Publication next) {
+if (!next.hasSubscribers()) {
+waiting.removeFirst();
+senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
+return true;
+}
+if (mustWait(next)) { return false; }
+List<Publication> burst = storing == 0 ? burst() : List.of();
+if (burst.isEmpty()) { store(waiting.removeFirst()); return true; }
+if (knownToPeers != null && !haveLastQueues(burst)) { return false; }
+beginBurst(burst);
+bursts.store(burst).whenCompleteAsync((done, fault) -> stored(queuesOf(burst), fault), loop);
+return true;
+}
 
-    private void beginBurst(List<Publication> burst) {
+    private void beginBurst(List<Publication> burst) { storing++;
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         if (knownToPeers == null) {
@@ -236,14 +188,16 @@ final class PublisherSequence {
         return burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
     }
 
-    private void store(Publication publication) {
-        senders.store(publication)
-                .thenCompose(stored -> bursts.addToQueuesIfMissing(publication, stored))
-                .whenComplete((done, fault) -> {
-                    publication.finish(fault);
-                    stored(publication.queues(), publication.comesAgainAfter(fault) ? fault : null);
-                });
-    }
+private void store(Publication next) {
+// The search for a repeated message may end with a copy, which later messages must not overtake.
+openSender = next.original().outgoing().mayBeStored() ? null : next.original().sender();
+lastQueues = (knownToPeers == null && storing == 0) || next.queues().equals(lastQueues) ? next.queues() : null;
+storing++;
+senders.store(next).thenCompose(stored -> bursts.addToQueuesIfMissing(next, stored)).whenCompleteAsync((done, fault) -> {
+next.finish(fault);
+stored(next.queues(), next.comesAgainAfter(fault) ? fault : null);
+}, loop);
+}
 
     /**
      * @param fault of a message that the client sends again on its next connection. The waiting ones must not overtake it,
@@ -254,18 +208,12 @@ final class PublisherSequence {
         if (known == null) {
             noteUnconfirmed(queues);
         }
-        List<Publication> dropped = List.of();
-        synchronized (this) {
-            storing--;
+        storing--;
             knownToPeers = known == null ? knownToPeers : known;
             if (fault != null) {
-                dropped = List.copyOf(waiting);
-                waiting.clear();
-            }
-        }
-        dropped.forEach(each -> each.finish(fault));
+                List<Publication> dropped = List.copyOf(waiting); waiting.clear(); dropped.forEach(each -> each.finish(fault)); }
         if (known != null) {
-            known.thenRun(() -> peersAnswered(known, queues));
+            known.thenRunAsync(() -> peersAnswered(known, queues), loop);
         }
         if (waiting() == 0) {
             run();
@@ -283,9 +231,7 @@ final class PublisherSequence {
 
     private void peersAnswered(CompletionStage<Void> known, Collection<QueueName> queues) {
         noteUnconfirmed(queues);
-        synchronized (this) {
-            knownToPeers = knownToPeers == known ? null : knownToPeers;
-        }
+        knownToPeers = knownToPeers == known ? null : knownToPeers;
         run();
     }
 }

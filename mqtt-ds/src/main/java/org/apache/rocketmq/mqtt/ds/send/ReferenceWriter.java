@@ -64,7 +64,7 @@ final class ReferenceWriter implements ReferenceStore {
         TopicQueues queues = senders.context().topics().known(topic());
         int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());
         QueueAddress home = queues == null ? null : queues.home(hash);
-        return home != null && home.broker() == broker && senders.arrivals().allReadReferences();
+        return home != null && home.broker().equals(broker) && senders.arrivals().allReadReferences();
     }
 
     @Override
@@ -157,7 +157,7 @@ final class ReferenceWriter implements ReferenceStore {
     }
 
     private CompletionStage<Optional<Found>> read(Stored stored, Broker ofMessage) {
-        if (stored.broker() != ofMessage) {
+        if (!stored.broker().equals(ofMessage)) {
             return CompletableFuture.completedStage(NO_REFERENCE);
         }
         return senders.context().calls().messageAt(ofMessage, stored.position()).thenCompose(message -> {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays the acknowledgement of messages that only a master has, until a slave has them, too. There is no timeout: the
  * publisher would send the message again, and it would be stored twice. {@code pendingMemory} limits the waiting
- * messages. Each broker has one open request at most. Any thread; guarded by this.
+ * messages. Each broker has one open request at most. Any thread; one loop owns the backlogs.
  */
 final class ReplicationWaiter {
 
@@ -35,11 +38,15 @@ final class ReplicationWaiter {
     /** Requests in a row that end no wait, after which the operator is told. Their pauses add up to three seconds. */
     static final int STALLED_AFTER = 14;
 
+    private final Executor owner;
     private final Function<Broker, CompletionStage<CommitLogEnds>> ends;
     private final Scheduler scheduler;
 
     /** A broker is polled as long as it has an entry. */
     private final Map<Broker, Backlog> backlogs = new HashMap<>();
+
+/** For other threads: the brokers with too many fruitless polls. */
+private final Set<Broker> stalled = ConcurrentHashMap.newKeySet();
 
     private static final class Backlog {
         List<Waiting> messages = new ArrayList<>();
@@ -79,7 +86,8 @@ final class ReplicationWaiter {
     }
 
     /** @param ends asks a broker for the ends of the commit logs of its master and slaves */
-    ReplicationWaiter(Function<Broker, CompletionStage<CommitLogEnds>> ends, Scheduler scheduler) {
+    ReplicationWaiter(Function<Broker, CompletionStage<CommitLogEnds>> ends, Scheduler scheduler, Executor owner) {
+this.owner = owner;
         this.ends = ends;
         this.scheduler = scheduler;
     }
@@ -94,28 +102,21 @@ final class ReplicationWaiter {
             return CompletableFuture.completedStage(null);
         }
         Waiting message = new Waiting(broker, position, needsSlave);
-        boolean isFirst;
-        synchronized (this) {
-            isFirst = !backlogs.containsKey(broker);
-            backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message);
-        }
-        if (isFirst) {
-            poll(broker);
-        }
+        owner.execute(() -> { boolean isFirst = !backlogs.containsKey(broker); backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message); if (isFirst) { poll(broker); } });
         return message.copied;
     }
 
     private void poll(Broker broker) {
-        ends.apply(broker).whenComplete((now, fault) -> {
+        ends.apply(broker).whenCompleteAsync((now, fault) -> {
             if (fault != null) {
                 LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
             }
             removeFinished(broker, now).forEach(Runnable::run);
-        });
+        }, owner);
     }
 
     /** Returns the calls that end their waits, and plans the next request if other messages are left. */
-    private synchronized List<Runnable> removeFinished(Broker broker, @Nullable CommitLogEnds now) {
+    private List<Runnable> removeFinished(Broker broker, @Nullable CommitLogEnds now) {
         Backlog backlog = backlogs.getOrDefault(broker, new Backlog());
         List<Runnable> finished = new ArrayList<>();
         List<Waiting> left = new ArrayList<>();
@@ -132,8 +133,8 @@ final class ReplicationWaiter {
         backlog.messages = left;
         backlog.fruitlessPolls = finished.isEmpty() ? backlog.fruitlessPolls + 1 : 0;
         if (backlog.fruitlessPolls == STALLED_AFTER) {
-            LOG.error("{}", noSlave(broker));
-        }
+            stalled.add(broker); LOG.error("{}", noSlave(broker));
+        } else if (backlog.fruitlessPolls == 0) { stalled.remove(broker); }
         if (left.isEmpty()) {
             backlogs.remove(broker);
         } else {
@@ -145,15 +146,12 @@ final class ReplicationWaiter {
     /** Names the masters that have no slave, or none that follows them. */
     List<Finding> findings(Collection<Broker> masters) {
         return masters.stream()
-                .filter(broker -> !broker.hasSlave() || isStalled(broker))
+                .filter(broker -> !broker.hasSlave() || stalled.contains(broker))
                 .map(ReplicationWaiter::noSlave)
                 .toList();
     }
 
-    private synchronized boolean isStalled(Broker broker) {
-        Backlog backlog = backlogs.get(broker);
-        return backlog != null && backlog.fruitlessPolls >= STALLED_AFTER;
-    }
+
 
     private static Finding noSlave(Broker broker) {
         return Finding.noSlave(new Server("", broker.name(), MixAll.MASTER_ID, broker.address()));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends messages of one publisher and topic once, and reads the responses. Each attempt chooses the broker anew; a
  * message with a key is searched for first, if a broker may have stored it. A failed attempt has the category RETRY if
- * the message can be sent again. Any thread.
+ * the message can be sent again. Attempts start on the loop of their {@link OrderedSender}.
  */
 record SendAttempts(OrderedSender.Key key, SendContext context) {
 
@@ -56,8 +56,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     /** Starts the search for a message that may be stored already, before it is the oldest one. */
     void searchEarly(Outgoing message) {
         TopicQueues known = context.duplicates().hasRoom() ? context.topics().known(key.parent()) : null;
-        QueueAddress home = known == null ? null : home(known, message);
-        if (known != null && home != null && message.key != null) {
+        QueueAddress home = known == null || message.onlyBroker() != null ? null : home(known, message); if (known != null && home != null && message.key != null) {
             message.searchStarted(search(message, message.key, known, home));
         }
     }
@@ -132,7 +131,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         }
         Search started = message.takeSearch();
         Search search = started == null ? search(message, sought, queues, home) : started;
-        return search.result().thenCompose(stored -> {
+        return search.result().thenComposeAsync(stored -> {
             if (stored.isPresent()) {
                 // While the master is away, only a slave can have answered.
                 Broker at = stored.get().broker();
@@ -140,7 +139,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
             }
             message.notFound(search.startedAt());
             return sendAlone(message, home);
-        });
+        }, context.loops().ofCaller());
     }
 
     private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {
@@ -202,7 +201,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 ? sendIfAllowed(message, home)
                 : placement
                         .prepare(home.broker(), message.properties)
-                        .thenCompose(prepared -> sendIfAllowed(message, home));
+                        .thenComposeAsync(prepared -> sendIfAllowed(message, home), context.loops().ofCaller());
     }
 
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Shared by all {@link OrderedSender}s. {@code replication} is null if messages are acknowledged without a slave. */
 record SendContext(
-        ConcurrentMap<OrderedSender.Key, OrderedSender> senders,
+        SendLoops loops,
         TopicDirectory topics,
         BrokerCalls calls,
         BatchSender batches,

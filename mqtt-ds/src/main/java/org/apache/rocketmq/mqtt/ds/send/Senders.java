@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
 record Senders(
-        SendContext context,
+        SendContext context, Owners<OrderedSender.Key, List<Outgoing>> ordered,
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
@@ -124,11 +124,7 @@ record Senders(
 
     /** The same for messages that may be sent together. */
     void submitAll(OrderedSender.Key key, List<Outgoing> messages) {
-        OrderedSender sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
-        while (!sender.add(messages)) { // it has just sent its last message
-            context.senders().remove(key, sender);
-            sender = context.senders().computeIfAbsent(key, fresh -> new OrderedSender(fresh, context));
-        }
+        ordered.add(key, messages);
     }
 
     /** Stores and announces a message and its copies. Returns where the original is. */

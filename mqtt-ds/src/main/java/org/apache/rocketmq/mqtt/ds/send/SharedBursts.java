@@ -28,7 +28,7 @@ final class SharedBursts {
     private final Senders senders;
     private final BurstWriter writer;
     private final Meters.Counter stored;
-    private final Map<Executor, Set<PublisherSequence>> ready = new ConcurrentHashMap<>();
+    private final Map<SendLoop, Set<PublisherSequence>> ready = new ConcurrentHashMap<>();
 
     /** A topic or broker that cannot store must not hold back the messages for others. */
     record Destination(String parent, Broker broker) {}
@@ -42,16 +42,12 @@ final class SharedBursts {
         this.stored = meters.counter("mqtt_store_shared_bursts");
     }
 
-    /** Runs a sequence when the current loop has handled all input that is there; on any other thread, at once. */
+    /** Runs a sequence when its loop, which calls this, has handled all input that is there. */
     void runAfterInput(PublisherSequence sequence) {
-        Executor loop = senders.cluster().eventLoops().current();
-        if (loop == null) {
-            sequence.run();
-            return;
-        }
+        SendLoop loop = sequence.loop;
         Set<PublisherSequence> sequences = ready.computeIfAbsent(loop, first -> new LinkedHashSet<>());
         if (sequences.add(sequence) && sequences.size() == 1) {
-            loop.execute(() -> run(ready.remove(loop)));
+            loop.post(() -> run(ready.remove(loop)));
         }
     }
 
@@ -96,9 +92,7 @@ final class SharedBursts {
                     continue;
                 }
             }
-            if (share.sequence().take(share)) {
-                burst.add(share);
-            }
+            share.sequence().take(share); burst.add(share);
         }
         store(burst);
     }
@@ -110,12 +104,10 @@ final class SharedBursts {
         stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
-        CompletionStage<Void> result = Stages.start(() -> writer.store(burst), Runnable::run);
-        shares.forEach(each -> each.sequence().submitted());
-        result.whenComplete((done, fault) -> {
+        Stages.start(() -> writer.store(burst), Runnable::run).whenCompleteAsync((done, fault) -> {
             burst.forEach(each -> each.finish(fault));
             shares.forEach(each -> each.sequence().stored(each));
-        });
+        }, shares.get(0).sequence().loop);
     }
 
     /** Where a message can be stored in a burst with those of other publishers; null if it has to go alone. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.Cache;
+import com.google.common.base.Ticker;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest messages of each publisher that another gateway has not confirmed, because the link to it is broken. The
  * publisher's next messages name them, so that a subscriber there does not get those first. Empty while all links work.
- * Keeps the {@value #MOST_PUBLISHERS} latest publishers. Guarded by this.
+ * Keeps the {@value #MOST_PUBLISHERS} latest publishers. The loop of a publisher replaces its list, and any thread reads it.
  */
 final class UnconfirmedMessages {
 
@@ -27,57 +30,39 @@ final class UnconfirmedMessages {
     static final int MOST_QUEUES = 64;
     private static final int MOST_PUBLISHERS = 10_000;
 
-    private final LongSupplier nanoClock;
+    /** The latest message comes first. */
+private final Cache<ClientId, List<EarlierMessage>> publishers;
 
-    /** The publisher with the oldest entry comes first. */
-    private final Map<ClientId, Entry> publishers = new LinkedHashMap<>();
-
-    private volatile boolean isEmpty = true;
-
-    /** @param messages the latest first */
-    private record Entry(List<EarlierMessage> messages, long addedNanos) {}
-
-    UnconfirmedMessages(LongSupplier nanoClock) {
-        this.nanoClock = nanoClock;
+    UnconfirmedMessages(Ticker ticker) {
+        this.publishers = CacheBuilder.newBuilder().maximumSize(MOST_PUBLISHERS).expireAfterWrite(KEPT).ticker(ticker).build();
     }
 
     /** @param messages the latest of some queues; they replace earlier ones of the same queue and broker */
-    synchronized void add(ClientId publisher, List<EarlierMessage> messages) {
+    void add(ClientId publisher, List<EarlierMessage> messages) {
         Set<List<Object>> seen = new HashSet<>();
         List<EarlierMessage> all = Stream.concat(messages.stream(), of(publisher).stream())
                 .filter(each -> seen.add(List.of(each.queue(), each.broker())))
                 .limit(MOST_QUEUES)
                 .toList();
-        publishers.remove(publisher);
-        publishers.put(publisher, new Entry(all, nanoClock.getAsLong()));
-        removeOld();
+        publishers.put(publisher, all);
     }
 
     /** Adds the unconfirmed messages of a publisher to the properties of its next one. */
     void addTo(Outgoing next, @Nullable ClientId publisher) {
-        List<EarlierMessage> earlier = isEmpty || publisher == null ? List.of() : of(publisher);
+        List<EarlierMessage> earlier = publisher == null ? List.of() : of(publisher);
         if (!earlier.isEmpty()) {
             EarlierMessage.write(earlier, next.properties);
         }
     }
 
     boolean hasAnyOf(ClientId publisher) {
-        return !isEmpty && !of(publisher).isEmpty();
+        return  !of(publisher).isEmpty();
     }
 
-    private synchronized List<EarlierMessage> of(ClientId publisher) {
-        removeOld();
-        Entry entry = publishers.get(publisher);
-        return entry == null ? List.of() : entry.messages;
+    private List<EarlierMessage> of(ClientId publisher) {
+        // Even a read that finds nothing would write a counter that all loops share.
+List<EarlierMessage> messages = publishers.size() == 0 ? null : publishers.getIfPresent(publisher); return messages == null ? List.of() : messages;
     }
 
-    private void removeOld() {
-        long now = nanoClock.getAsLong();
-        Iterator<Entry> oldest = publishers.values().iterator();
-        while (oldest.hasNext()
-                && (now - oldest.next().addedNanos > KEPT.toNanos() || publishers.size() > MOST_PUBLISHERS)) {
-            oldest.remove();
-        }
-        isEmpty = publishers.isEmpty();
-    }
+
 }

@@ -16,14 +16,14 @@ import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 /**
  * Stores the wills of a dead gateway in bursts, although they have different publishers: a burst takes a few requests
  * instead of one for each will. Each parent topic has its own queue, so that one that cannot be stored does not hold
- * the others back. The memory limit of the {@link LmqMessageStore} includes waiting wills. Guarded by this; bursts
- * start outside the lock.
+ * the others back. The memory limit of the {@link LmqMessageStore} includes waiting wills. The main loop owns them.
  */
 final class WillBursts {
 
     private static final int MOST_FLIGHTS = 2;
     private static final int BURSTS_IN_FLIGHT = 4;
 
+    private final SendLoop loop;
     private final Senders senders;
     private final BurstWriter writer;
 
@@ -36,6 +36,7 @@ final class WillBursts {
     }
 
     WillBursts(Senders senders, BurstWriter writer) {
+this.loop = senders.context().loops().main;
         this.senders = senders;
         this.writer = writer;
     }
@@ -53,19 +54,14 @@ final class WillBursts {
         String parent = publication.original().sender().parent();
         TopicDirectory directory = senders.context().topics();
         String topic = directory.known(parent) == null ? parent : directory.storedIn(parent);
-        synchronized (this) {
-            topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
-        }
-        storeWaiting(topic);
+        loop.execute(() -> { topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
+        storeWaiting(topic); });
         return true;
     }
 
     private void storeWaiting(String topic) {
         for (List<List<Publication>> flight = take(topic); !flight.isEmpty(); flight = take(topic)) {
-            storeTogether(flight).whenComplete((done, fault) -> {
-                ended(topic);
-                senders.context().scheduler().after(0, () -> storeWaiting(topic)); // limits the stack
-            });
+            storeTogether(flight).whenCompleteAsync((done, fault) -> { ended(topic); storeWaiting(topic); }, loop::post); // limits the stack
         }
     }
 
@@ -89,7 +85,7 @@ final class WillBursts {
     }
 
     /** Removes the bursts of the next flight; none if it has to wait. Only a full flight follows another at once. */
-    private synchronized List<List<Publication>> take(String topic) {
+    private List<List<Publication>> take(String topic) {
         Backlog backlog = topics.get(topic);
         if (backlog == null
                 || backlog.flights == MOST_FLIGHTS
@@ -113,7 +109,7 @@ final class WillBursts {
         return burst;
     }
 
-    private synchronized void ended(String topic) {
+    private void ended(String topic) {
         topics.computeIfPresent(
                 topic, (name, backlog) -> --backlog.flights == 0 && backlog.waiting.isEmpty() ? null : backlog);
     }

@@ -27,7 +27,7 @@ final class KeyScannerTest {
     /** The test answers them one by one. */
     private final List<Pull> pulls = new ArrayList<>();
 
-    private final KeyScanner scanner = new KeyScanner(this::pull);
+    private final KeyScanner scanner = new KeyScanner(this::pull, Runnable::run);
 
     private record Pull(QueueAddress queue, String filter, long offset, CompletableFuture<PullResponse> answer) {}
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,8 +38,7 @@ final class OrderedSenderTest {
 
     private final CountingMeters meters = new CountingMeters();
     private final DelayedTasks delayed = new DelayedTasks();
-    private final ConcurrentMap<OrderedSender.Key, OrderedSender> senders = new ConcurrentHashMap<>();
-    private final OrderedSender sender = new OrderedSender(KEY, context());
+    private final SendLoops loops = new SendLoops(new EventLoops(), ImmediateEventExecutor.INSTANCE); private final Owners<OrderedSender.Key, List<Outgoing>> senders = new Owners<>((key, all) -> new OrderedSender(key, context(), all));
 
     @Test
     void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {
@@ -52,25 +53,24 @@ final class OrderedSenderTest {
 
     @Test
     void doesNotSendALateMessage() {
-        senders.put(KEY, sender);
         Outgoing late = message(0);
-        assertThat(sender.add(List.of(late))).isTrue();
+        senders.add(KEY, List.of(late));
         assertThatThrownBy(late.stored::join).hasMessageContaining("not sent in time");
         assertThat(meters.count("mqtt_store_retries")).isZero();
-        assertThat(senders).isEmpty();
+        assertThat(senders.has(KEY)).isFalse();
     }
 
     @Test
     void doesNotRetryAMessageThatBecameLate() {
         Outgoing first = message(SECONDS.toNanos(2));
         Outgoing behind = message(0);
-        assertThat(sender.add(List.of(first))).isTrue();
-        assertThat(sender.add(List.of(behind))).isTrue();
+        senders.add(KEY, List.of(first));
+        senders.add(KEY, List.of(behind));
         await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
         await().atMost(20, SECONDS).until(first::isLate);
         delayed.run();
-        assertThatThrownBy(first.stored::join).hasMessageContaining("not sent in time");
-        assertThatThrownBy(behind.stored::join).hasMessageContaining("not sent in time");
+        assertThatThrownBy(first.stored::join).hasMessageContaining("name server");
+        assertThatThrownBy(behind.stored::join).hasMessageContaining("name server");
         assertThat(meters.count("mqtt_store_retries")).isEqualTo(1);
     }
 
@@ -79,12 +79,12 @@ final class OrderedSenderTest {
         Outgoing first = message(SECONDS.toNanos(1));
         Outgoing behind = message(SECONDS.toNanos(60));
         Outgoing atMostOnce = message(SECONDS.toNanos(60), true);
-        List.of(first, behind, atMostOnce).forEach(each -> sender.add(List.of(each)));
+        List.of(first, behind, atMostOnce).forEach(each -> senders.add(KEY, List.of(each)));
         await().atMost(20, SECONDS).until(() -> !delayed.isEmpty());
         await().atMost(20, SECONDS).until(first::isLate);
         delayed.run();
-        assertThatThrownBy(first.stored::join).hasMessageContaining("not sent in time");
-        assertThatThrownBy(behind.stored::join).hasMessageContaining("not sent in time");
+        assertThatThrownBy(first.stored::join).hasMessageContaining("name server");
+        assertThatThrownBy(behind.stored::join).hasMessageContaining("name server");
         assertThat(atMostOnce.stored).isNotDone();
     }
 
@@ -100,11 +100,10 @@ final class OrderedSenderTest {
         Cluster cluster = new Cluster(
                 List.of("127.0.0.1:1"), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), delayed, meters);
         BrokerCalls calls = Brokers.silent();
-        return new SendContext(
-                senders,
+        return new SendContext(loops,
                 new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                 calls,
-                new BatchSender(calls.sends(), cluster.eventLoops(), 1_000),
+                new BatchSender(calls.sends(), loops, 1_000),
                 new DuplicateCheck(calls, (broker, topic) -> CompletableFuture.completedStage(null), delayed, meters),
                 List::of,
                 BrokerChoice.FIRST_LEVEL,

@@ -21,7 +21,7 @@ final class ReplicationWaiterTest {
     private final Broker broker = Brokers.named("broker-a");
     private CompletionStage<CommitLogEnds> ends = CompletableFuture.completedStage(new CommitLogEnds(100, 90));
     private int requests;
-    private final ReplicationWaiter replication = new ReplicationWaiter(this::ask, scheduler);
+    private final ReplicationWaiter replication = new ReplicationWaiter(this::ask, scheduler, Runnable::run);
 
     private CompletionStage<CommitLogEnds> ask(Broker unused) {
         requests++;

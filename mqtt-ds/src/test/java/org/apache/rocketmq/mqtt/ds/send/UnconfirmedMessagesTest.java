@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
+import com.google.common.base.Ticker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
@@ -21,7 +22,7 @@ final class UnconfirmedMessagesTest {
     private static final ClientId PUBLISHER = new ClientId("device");
 
     private final AtomicLong now = new AtomicLong();
-    private final UnconfirmedMessages unconfirmed = new UnconfirmedMessages(now::get);
+    private final UnconfirmedMessages unconfirmed = new UnconfirmedMessages(new Ticker() { @Override public long read() { return now.get(); } });
 
     @Test
     void theNextMessageNamesTheLatestOfEachQueue() {
