@@ -63,6 +63,7 @@
     <allow pkg="com.google.common"/>
     <!-- Event loops as clients have them, and the connections of a scripted server. -->
     <allow pkg="io.netty.channel"/>
+    <allow pkg="io.netty.util.concurrent"/>
     <subpackage name="webhook">
       <allow pkg="com.sun.net.httpserver"/>
     </subpackage>

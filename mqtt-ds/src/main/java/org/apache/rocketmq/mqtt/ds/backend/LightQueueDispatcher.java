@@ -100,13 +100,17 @@ public final class LightQueueDispatcher {
     <T> CompletionStage<T> untilDone(
             Message message, ShardAssignment assignment, Supplier<CompletionStage<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        return writes.run(message, assignment, repeated -> request.get().thenAccept(result::complete)).thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
+        return writes.run(message, assignment, repeated -> request.get().thenAccept(result::complete))
+                .thenApply(ended -> Objects.requireNonNull(result.getNow(null), "the request was refused"));
     }
 
     /** Completes when the copy is stored or refused for good; fails if the assignment ends before. */
     CompletionStage<Void> copy(
             Message message, Set<QueueName> missing, String key, boolean again, ShardAssignment assignment) {
         // The store may keep the message until after the assignment, so it asks again before it sends.
-        return writes.run(message, assignment, repeated -> store.store(message, missing, key, again || repeated, assignment::isActive));
+        return writes.run(
+                message,
+                assignment,
+                repeated -> store.store(message, missing, key, again || repeated, assignment::isActive));
     }
 }

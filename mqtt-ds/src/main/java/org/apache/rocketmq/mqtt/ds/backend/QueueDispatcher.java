@@ -153,7 +153,8 @@ final class QueueDispatcher implements QueueHandler {
                 .map(each -> new ReferenceStore.Entry(
                         Reference.Target.ofService(each.stored(), each.message().weight()),
                         each.message(),
-                        each.queues()))
+                        each.queues(),
+                        each.key()))
                 .toList();
         // The log of a new master can have other bytes at the offsets of the messages.
         long last = messages.get(messages.size() - 1).position();

@@ -53,6 +53,13 @@ final class RetainedMessageWriter {
         CompletableFuture<Void> before = latest.put(topic, done);
         CompletionStage<Void> earlier = before == null ? CompletableFuture.completedStage(null) : before;
         Origin origin = new Origin.Backend(received.getStoreTimestamp()); // does not replace a newer one
-        return earlier.thenCompose(ended -> writes.run(message, assignment, repeated -> store.put(message, origin).thenRun(stored::increment))).whenComplete((put, fault) -> { latest.remove(topic, done); done.complete(null); });
+        return earlier.thenCompose(ended -> writes.run(
+                        message,
+                        assignment,
+                        repeated -> store.put(message, origin).thenRun(stored::increment)))
+                .whenComplete((put, fault) -> {
+                    latest.remove(topic, done);
+                    done.complete(null);
+                });
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.broker;
 
 import com.google.common.collect.MapMaker;
+import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -72,6 +73,11 @@ public final class SendCalls {
         }
         trials = broker -> trial(queues.apply(broker), timeoutMillis);
         connections.unavailable.tryWith(trials);
+    }
+
+    /** The thread that sends for all threads without a connection of their own, and gets the answers. */
+    public EventLoop loop() {
+        return connections.sends.loop();
     }
 
     /** Leaves a broker out if access control forbids even a trial, and so not only one topic. Never fails. */

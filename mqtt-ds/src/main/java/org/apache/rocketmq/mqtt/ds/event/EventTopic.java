@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.event;
 
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.rocketmq.mqtt.common.internal.Retry;
-import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageAccessor;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -102,8 +101,14 @@ final class EventTopic implements EventSink {
         if (messages.isEmpty()) {
             return CompletableFuture.completedStage(null);
         }
-        AtomicReference<List<Message>> left = new AtomicReference<>(messages);
-return retry.run(failures -> sendOnce(left.get()).thenAccept(unsent -> { left.set(unsent); if (!unsent.isEmpty()) { throw new GatewayException(Category.RETRY, unsent.size() + " events are not stored"); } }));
+        List<Message> left = new ArrayList<>(messages);
+        return retry.run(failures -> sendOnce(List.copyOf(left)).thenAccept(unsent -> {
+            left.clear();
+            left.addAll(unsent);
+            if (!unsent.isEmpty()) {
+                throw new GatewayException(Category.RETRY, unsent.size() + " events are not stored");
+            }
+        }));
     }
 
     /** Never fails. @return the messages that must be sent again */
@@ -115,8 +120,6 @@ return retry.run(failures -> sendOnce(left.get()).thenAccept(unsent -> { left.se
                     return messages;
                 });
     }
-
-
 
     /** Never the default topic, which stores the messages of other missing topics: backend services read it. */
     private CompletionStage<TopicQueues> queues() {

@@ -81,6 +81,9 @@ public final class MessageProperties {
     /** Set by a gateway while it cannot reach another one: see {@link EarlierMessage}. */
     public static final String EARLIER = "mqttEarlier";
 
+    /** Set by gateways on entries of which a light queue may get a second copy: see {@link OnceKeys}. */
+    static final String ONCE = "mqttOnce";
+
     /** Set by gateways on some messages that have QoS 0 or expire: see {@link Tally}. */
     public static final String TALLY = "mqttTally";
 

@@ -76,7 +76,8 @@ public record MessageHistory(Cluster cluster, ParentTopics parents, BucketUse bu
     /** The name server drops the queues of a dead broker before this gateway knows of its end. */
     private CompletionStage<Void> askOthers(List<QueueAddress> queues, PageSearch search) {
         return Stages.all(cluster.expected().stream()
-                .filter(broker -> queues.stream().noneMatch(queue -> queue.broker().equals(broker)))
+                .filter(broker ->
+                        queues.stream().noneMatch(queue -> queue.broker().equals(broker)))
                 .map(broker -> search.ask(
                         broker, () -> BrokerQuestion.logEnd(cluster, broker).thenAccept(end -> {})))
                 .toList());

@@ -54,16 +54,6 @@ public final class EventLoops {
         return Objects.requireNonNull(sockets).get();
     }
 
-    /** Runs a task when the current loop has handled all input that is there; on any other thread, at once. */
-    public void afterInput(Runnable task) {
-        EventLoop loop = current();
-        if (loop == null) {
-            task.run();
-        } else {
-            loop.execute(task);
-        }
-    }
-
     /** Runs a task later on a loop from {@link #current}, or on the scheduler if there is none. */
     public static void after(long delayMillis, Runnable task, @Nullable Executor on, Scheduler otherwise) {
         if (on instanceof EventLoop loop && !loop.isShuttingDown()) {

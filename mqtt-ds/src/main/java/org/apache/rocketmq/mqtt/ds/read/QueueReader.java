@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Pulls messages from one light queue at one broker, decodes them and finds offsets. No state; any thread. */
-record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts) {
+record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, RecentBursts bursts, LateCopies copies) {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueReader.class);
 
@@ -121,11 +122,35 @@ record QueueReader(BrokerCalls calls, LightQueue queue, LmqMeters meters, Recent
         List<Unresolved> unannounced =
                 references.isEmpty() ? references : resolveAnnounced(references, messages, announced.get());
         return resolve(unannounced, messages)
-                .thenApply(resolved -> new ReadResult(
-                        response,
-                        first,
-                        messages,
-                        unannounced.stream().map(Unresolved::index).toList()));
+                .thenCombine(
+                        copies.among(queue, first, response.messages().subList(0, messages.size())),
+                        (resolved, late) -> {
+                            if (!late.isEmpty()) {
+                                LOG.info(
+                                        "queue={} positions={} are skipped: the queue has these messages already",
+                                        queue,
+                                        late);
+                                messages.replaceAll(entry -> without(late, entry));
+                            }
+                            return new ReadResult(
+                                    response,
+                                    first,
+                                    messages,
+                                    unannounced.stream().map(Unresolved::index).toList());
+                        });
+    }
+
+    private static StoredMessage without(Set<Long> positions, StoredMessage entry) {
+        if (entry.isDeliverable() && !positions.contains(entry.commitLogOffset())) {
+            return entry;
+        }
+        return StoredMessage.ofParts(
+                entry.offset(),
+                entry.commitLogOffset(),
+                entry.storedAtMillis(),
+                entry.parts().stream()
+                        .filter(part -> !positions.contains(part.commitLogOffset()))
+                        .toList());
     }
 
     /** @param index of the reference among the entries that were read */

@@ -446,6 +446,7 @@ final class SharedQueueReader implements SharedQueue {
         emptyPulls = 0;
         reader.queue().broker().sawMessageAt(entries.get(entries.size() - 1).commitLogOffset());
         context.meters().confirmed.add(entries.size());
+        reader.copies().pass(reader.queue(), offset, entries.size());
         append(entries, offset + entries.size() >= found.end());
     }
 

@@ -43,6 +43,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     private static final int END_REQUESTS_PER_MINUTE = 600;
 
+    private final LateCopies copies = new LateCopies();
     private final Cluster cluster;
     private final Function<TopicFilter, CompletionStage<Void>> readBackendTopics;
     private final QueueReaderContext context;
@@ -352,6 +353,6 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
 
     QueueReader reader(QueueName name, Broker broker) {
         LightQueue queue = new LightQueue(cluster.calls(), buckets, broker, name, fillers);
-        return new QueueReader(cluster.calls(), queue, context.meters(), bursts);
+        return new QueueReader(cluster.calls(), queue, context.meters(), bursts, copies);
     }
 }

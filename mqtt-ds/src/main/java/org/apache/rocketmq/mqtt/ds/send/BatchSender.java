@@ -9,13 +9,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerCalls;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.broker.SendCalls.Content;
 import org.apache.rocketmq.mqtt.ds.broker.SendResponse;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,18 +142,21 @@ final class BatchSender {
     /** The groups for one queue that wait for a request. Its loop owns them. */
     private final class Lane {
 
-        private final QueueAddress queue; private final SendLoop loop;
+        private final QueueAddress queue;
+        private final SendLoop loop;
         private final ArrayDeque<Group> waiting = new ArrayDeque<>();
         private int requests;
 
-        Lane(LaneKey key) { this.queue = key.queue; this.loop = key.loop;
+        Lane(LaneKey key) {
+            this.queue = key.queue;
+            this.loop = key.loop;
         }
 
         void add(List<Group> groups) {
             waiting.addAll(groups);
-                if (waiting.size() > groups.size()) {
-                    return; // they are sent with the first ones, or after them
-                }
+            if (waiting.size() > groups.size()) {
+                return; // they are sent with the first ones, or after them
+            }
             loop.post(this::sendWaiting); // other clients of the loop may add theirs
         }
 
@@ -166,13 +167,16 @@ final class BatchSender {
         }
 
         private void send(List<Group> groups) {
-            requestFor(queue, groups).whenCompleteAsync((responses, fault) -> {
-                List<Group> unsent = answered(fault == null);
-                sendWaiting();
-                complete(groups, responses, fault);
-                unsent.forEach(group -> group.responses.completeExceptionally(
-                        BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
-            }, loop);
+            requestFor(queue, groups)
+                    .whenCompleteAsync(
+                            (responses, fault) -> {
+                                List<Group> unsent = answered(fault == null);
+                                sendWaiting();
+                                complete(groups, responses, fault);
+                                unsent.forEach(group -> group.responses.completeExceptionally(
+                                        BrokerCalls.notSent(queue + " did not answer an earlier request: " + fault)));
+                            },
+                            loop);
         }
 
         /** Removes the waiting groups if the broker did not answer: another broker may take their messages. */

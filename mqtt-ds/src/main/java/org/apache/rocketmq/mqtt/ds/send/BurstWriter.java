@@ -27,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.ds.format.Reference;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
+import org.apache.rocketmq.mqtt.ds.send.Outgoing.Identity;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Stored;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +188,7 @@ final class BurstWriter {
         BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
         Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
         Outgoing reference = senders.outgoing(content, broker, false, permit);
+        reference.identify(identityOf(messages));
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());
         return senders.submit(content, reference)
@@ -204,6 +206,18 @@ final class BurstWriter {
                     }
                     return null;
                 });
+    }
+
+    /** Null if all messages may be delivered twice. */
+    private static @Nullable Identity identityOf(List<Unlisted> messages) {
+        Identity oldest = null;
+        List<String> keys = new ArrayList<>(messages.size());
+        for (Unlisted each : messages) {
+            Identity own = each.publication().original().outgoing().identity();
+            oldest = oldest == null ? own : oldest;
+            keys.add(own == null ? "" : own.keys().get(0));
+        }
+        return oldest == null ? null : new Identity(keys, oldest.since());
     }
 
     /** A reference that a search has found counts only if all its queues have it. */

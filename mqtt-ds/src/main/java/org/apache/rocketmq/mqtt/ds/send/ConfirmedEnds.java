@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.internal.Stages;
-import java.util.concurrent.Executor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerAdmin;
 import org.apache.rocketmq.mqtt.ds.broker.BrokerProgress;
@@ -23,7 +23,7 @@ final class ConfirmedEnds {
     private final Map<Broker, CompletableFuture<Long>> requests = new HashMap<>();
 
     ConfirmedEnds(BrokerAdmin admin, Executor owner) {
-this.owner = owner;
+        this.owner = owner;
         this.admin = admin;
     }
 

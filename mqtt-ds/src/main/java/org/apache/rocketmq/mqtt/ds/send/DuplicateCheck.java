@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.concurrent.Executor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -44,8 +45,8 @@ final class DuplicateCheck {
 
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 100;
-    private static final long TIMEOUT_NANOS = 3_000_000_000L;
 
+    private final Duration patience;
     private final BrokerCalls calls;
     private final BiFunction<Broker, String, CompletionStage<?>> refresh;
     private final ConfirmedEnds confirmedEnds;
@@ -60,13 +61,18 @@ final class DuplicateCheck {
     /** Whether a broker has kept an index of message keys since its start. For the size see {@link IndexCoverage}. */
     private record KeyIndexState(long bootMillis, boolean kept, long logFileBytes) {}
 
-    /** @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request */
+    /**
+     * @param refresh asks a broker for its progress, naming a topic; concurrent callers share one request
+     * @param patience with a broker that answers, but makes no progress
+     */
     DuplicateCheck(
             BrokerCalls calls,
             BiFunction<Broker, String, CompletionStage<?>> refresh,
             Scheduler scheduler,
-            Meters meters) {
-Executor owner = new SendLoop(calls.sends().loop());
+            Meters meters,
+            Duration patience) {
+        this.patience = patience;
+        Executor owner = new SendLoop(calls.sends().loop());
         this.calls = calls;
         this.refresh = refresh;
         this.confirmedEnds = new ConfirmedEnds(calls.admin(), owner);
@@ -160,7 +166,7 @@ Executor owner = new SendLoop(calls.sends().loop());
             Broker broker, String topic, @Nullable QueueAddress queue, String key) {
         long since = calls.host().nanos();
         // Without the pause, the broker's answer could not tell earlier sends from new ones.
-        return afterPause(since, () -> awaitIndexed(broker, topic, since, -1))
+        return afterPause(since, new IndexWait(broker, topic, since)::poll)
                 .thenCompose(progress -> calls.keys()
                         .find(broker, topic, key)
                         .thenCompose(position -> position.isPresent()
@@ -182,7 +188,10 @@ Executor owner = new SendLoop(calls.sends().loop());
                 : position);
     }
 
-    /** Waits until the broker has read the sends of connections that had ended before its last answer. */
+    /**
+     * Gives the broker time to read the sends of connections that had ended before its last answer. That spares RocketMQ's
+     * consumers a second copy; the readers of light queues skip one however late it is.
+     */
     private CompletionStage<Void> interruptedSendsRead(Broker broker, int ended) {
         broker.interruptedSends().brokerAnswered(ended);
         long wait = broker.interruptedSends().unreadForMillis();
@@ -206,25 +215,59 @@ Executor owner = new SendLoop(calls.sends().loop());
         });
     }
 
-    /** Waits until all sends before {@code since} are indexed or dropped. {@code end}: after the last one, or -1. */
-    private CompletionStage<BrokerProgress> awaitIndexed(Broker broker, String topic, long since, long end) {
-        CompletionStage<Long> asked = confirmedEnds
-                .ask(broker)
-                .thenCompose(confirmed -> refresh.apply(broker, topic).thenApply(done -> confirmed));
-        return asked.thenCompose(confirmed -> {
+    /** Waits until all sends before a time are indexed or dropped. One poll runs at a time, and owns the state. */
+    private final class IndexWait {
+        private final Broker broker;
+        private final String topic;
+        private final long since;
+        private final long logGeneration;
+        private long end = -1; // behind the last of these sends; -1: not known yet
+        private long indexedTo = -1;
+        private long movedAtNanos;
+
+        IndexWait(Broker broker, String topic, long since) {
+            this.broker = broker;
+            this.topic = topic;
+            this.since = since;
+            this.logGeneration = broker.logGeneration();
+            this.movedAtNanos = since;
+        }
+
+        CompletionStage<BrokerProgress> poll() {
+            return confirmedEnds
+                    .ask(broker)
+                    .thenCompose(confirmed ->
+                            refresh.apply(broker, topic).handle((done, fault) -> onPolled(confirmed, fault)))
+                    .thenCompose(next -> next);
+        }
+
+        private CompletionStage<BrokerProgress> onPolled(long confirmed, @Nullable Throwable fault) {
             BrokerProgress now = broker.progress();
             if (now == null || now.askedAtNanos() - since < 0) {
-                throw new GatewayException(Category.RETRY, broker + " does not report its progress");
+                return pollAgain(" does not report its progress", fault);
             }
-            long stored = end < 0 && now.hasStartedSendsBefore(since) ? now.end() : end;
-            if (stored >= 0 && ConfirmedEnds.indexedTo(now, confirmed) >= stored) {
+            if (end < 0 && now.hasStartedSendsBefore(since)) {
+                end = now.end();
+            }
+            long indexed = ConfirmedEnds.indexedTo(now, confirmed);
+            if (end >= 0 && indexed >= end) {
                 return CompletableFuture.completedStage(now);
             }
-            if (calls.host().nanos() - since > TIMEOUT_NANOS) {
-                throw new GatewayException(Category.RETRY, broker + " is busy: it has not indexed all stored messages");
+            if (end >= 0 && indexed > indexedTo) {
+                indexedTo = indexed;
+                movedAtNanos = calls.host().nanos();
             }
-            return afterPause(since, () -> awaitIndexed(broker, topic, since, stored));
-        });
+            return pollAgain(" is busy: it has not indexed all stored messages", fault);
+        }
+
+        private CompletionStage<BrokerProgress> pollAgain(String problem, @Nullable Throwable fault) {
+            if (!broker.answers()
+                    || broker.logGeneration() != logGeneration
+                    || calls.host().nanos() - movedAtNanos > patience.toNanos()) {
+                throw new GatewayException(Category.RETRY, broker + problem, fault);
+            }
+            return afterPause(since, this::poll);
+        }
     }
 
     /** The pause is as long as the wait so far, so that a busy broker gets fewer requests. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.concurrent.Executor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -49,7 +49,7 @@ final class KeyScanner {
     private final Map<QueueAddress, ArrayDeque<Search>> waiting = new HashMap<>();
 
     KeyScanner(Source source, Executor owner) {
-this.owner = owner;
+        this.owner = owner;
         this.source = source;
     }
 
@@ -59,7 +59,14 @@ this.owner = owner;
             return CompletableFuture.completedStage(Optional.empty());
         }
         Search search = new Search(key, from, to, new CompletableFuture<>());
-        owner.execute(() -> { ArrayDeque<Search> others = waiting.putIfAbsent(queue, new ArrayDeque<>()); if (others == null) { scan(queue, List.of(search)); } else { others.add(search); } });
+        owner.execute(() -> {
+            ArrayDeque<Search> others = waiting.putIfAbsent(queue, new ArrayDeque<>());
+            if (others == null) {
+                scan(queue, List.of(search));
+            } else {
+                others.add(search);
+            }
+        });
         return search.position();
     }
 
@@ -70,32 +77,34 @@ this.owner = owner;
         Map<String, Long> found = new HashMap<>();
         CompletionStage<Void> scan = CompletableFuture.completedFuture(queue)
                 .thenCompose(begun -> scan(queue, filter(keys), keys, from, to, found));
-        CompletionStage<Void> unused = scan.whenCompleteAsync((done, fault) -> {
-            List<Search> next = nextBatch(queue);
-            if (next != null) {
-                scan(queue, next);
-            }
-            for (Search search : batch) {
-                if (fault == null) {
-                    search.position().complete(Optional.ofNullable(found.get(search.key())));
-                } else {
-                    search.position().completeExceptionally(fault);
-                }
-            }
-        }, owner);
+        CompletionStage<Void> unused = scan.whenCompleteAsync(
+                (done, fault) -> {
+                    List<Search> next = nextBatch(queue);
+                    if (next != null) {
+                        scan(queue, next);
+                    }
+                    for (Search search : batch) {
+                        if (fault == null) {
+                            search.position().complete(Optional.ofNullable(found.get(search.key())));
+                        } else {
+                            search.position().completeExceptionally(fault);
+                        }
+                    }
+                },
+                owner);
     }
 
     private @Nullable List<Search> nextBatch(QueueAddress queue) {
         ArrayDeque<Search> others = waiting.getOrDefault(queue, new ArrayDeque<>());
-            if (others.isEmpty()) {
-                waiting.remove(queue);
-                return null;
-            }
-            List<Search> next = new ArrayList<>();
-            while (!others.isEmpty() && next.size() < MOST_KEYS) {
-                next.add(others.remove());
-            }
-            return next;
+        if (others.isEmpty()) {
+            waiting.remove(queue);
+            return null;
+        }
+        List<Search> next = new ArrayList<>();
+        while (!others.isEmpty() && next.size() < MOST_KEYS) {
+            next.add(others.remove());
+        }
+        return next;
     }
 
     private static PullFilter filter(Set<String> keys) {

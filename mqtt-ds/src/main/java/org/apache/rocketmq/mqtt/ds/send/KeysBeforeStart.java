@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.internal.Stages;
-import java.util.concurrent.Executor;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
@@ -82,7 +82,7 @@ final class KeysBeforeStart {
     }
 
     KeysBeforeStart(KeyScanner.Source source, KeyScanner scanner, Executor owner) {
-this.owner = owner;
+        this.owner = owner;
         this.source = source;
         this.scanner = scanner;
     }
@@ -94,7 +94,8 @@ this.owner = owner;
      */
     CompletionStage<Optional<Long>> find(
             QueueAddress queue, String key, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
-        return Stages.start(() -> hashesOf(queue, bootMillis, index, end), owner).thenCompose(hashes -> find(queue, key, hashes, hashes.from));
+        return Stages.start(() -> hashesOf(queue, bootMillis, index, end), owner)
+                .thenCompose(hashes -> find(queue, key, hashes, hashes.from));
     }
 
     /** Reads each message with the same hash, since other keys can have it, too. */
@@ -113,13 +114,13 @@ this.owner = owner;
             QueueAddress queue, long bootMillis, IndexCoverage index, Supplier<CompletionStage<Long>> end) {
         Reading fresh = new Reading(bootMillis, queue.broker().logGeneration(), new CompletableFuture<>());
         Reading known = readings.get(queue);
-            if (known != null && known.serves(fresh)) {
-                return known.hashes();
-            }
-            readings.put(queue, fresh);
-            if (readings.size() > MOST_QUEUES) {
-                readings.remove(readings.keySet().iterator().next());
-            }
+        if (known != null && known.serves(fresh)) {
+            return known.hashes();
+        }
+        readings.put(queue, fresh);
+        if (readings.size() > MOST_QUEUES) {
+            readings.remove(readings.keySet().iterator().next());
+        }
         CompletionStage<Hashes> unused = CompletableFuture.completedFuture(end)
                 .thenCompose(Supplier::get)
                 .thenApply(Hashes::new)

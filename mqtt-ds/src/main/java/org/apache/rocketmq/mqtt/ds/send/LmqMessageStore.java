@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -44,6 +41,7 @@ import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
 import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.internal.HostTicker;
 import org.apache.rocketmq.mqtt.ds.read.ArrivalListener;
 import org.apache.rocketmq.mqtt.ds.read.RecentBursts;
 import org.apache.rocketmq.mqtt.ds.send.Outgoing.Once;
@@ -89,16 +87,23 @@ public final class LmqMessageStore implements MessageStore {
         this.parents = directories.parents();
         this.queues = directories.queues();
         this.tracer = tracer;
-        SendLoops loops = new SendLoops(cluster.eventLoops(), cluster.calls().sends().loop()); this.replication =
-                settings.awaitSlave() ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler, loops.main) : null;
+        SendLoops loops =
+                new SendLoops(cluster.eventLoops(), cluster.calls().sends().loop());
+        this.replication = settings.awaitSlave()
+                ? new ReplicationWaiter(cluster.calls().admin()::ends, scheduler, loops.main)
+                : null;
         SendContext context = new SendContext(
                 loops,
                 directories.topics(),
                 cluster.calls(),
                 new BatchSender(
-                        cluster.calls().sends(), loops,
-                        settings.sendTimeout().toMillis()),
-                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, scheduler, meters),
+                        cluster.calls().sends(), loops, settings.sendTimeout().toMillis()),
+                new DuplicateCheck(
+                        cluster.calls(),
+                        cluster.commitLogs()::refreshProgress,
+                        scheduler,
+                        meters,
+                        settings.storeTimeout().multipliedBy(3)),
                 cluster::possible,
                 settings.brokerChoice(),
                 scheduler,
@@ -108,10 +113,17 @@ public final class LmqMessageStore implements MessageStore {
                 new PropertyRules(directories.topics()::isCompacted, cluster.calls()::queueExists, host::nanos, meters),
                 new SendResultLog(meters, host::nanos),
                 replication);
-        this.senders = new Senders(context, new Owners<>((key, all) -> new OrderedSender(key, context, all)), settings, cluster, arrivals, new UnconfirmedMessages(new HostTicker(host)));
+        this.senders = new Senders(
+                context,
+                new Owners<>((key, all) -> new OrderedSender(key, context, all)),
+                settings,
+                cluster,
+                arrivals,
+                new UnconfirmedMessages(new HostTicker(host)));
         BurstWriter bursts = new BurstWriter(senders, directories.bursts(), meters);
         SharedBursts shared = new SharedBursts(senders, bursts, meters);
-        this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all)); this.wills = new WillBursts(senders, bursts);
+        this.sequences = new Owners<>((key, all) -> new PublisherSequence(key, senders, bursts, shared, all));
+        this.wills = new WillBursts(senders, bursts);
         this.references = new ReferenceWriter(senders, directories.bursts(), tracer, meters);
         this.replies = new ReplySender(cluster, settings.sendTimeout().toMillis(), meters);
         this.routeCheck = new RouteCheck(queues.routes());
@@ -326,6 +338,12 @@ public final class LmqMessageStore implements MessageStore {
         }
         List<Publication.Send> sends = new ArrayList<>(portions.size());
         sends.add(senders.prepare(keyOf(parent, message), encoded, portions.get(0), deduplication));
+        Outgoing original = sends.get(0).outgoing();
+        boolean isDeliveredOnce = message.qos() == Qos.EXACTLY_ONCE || !parent.equals(settings.dispatchTopic());
+        if (original.key != null && isDeliveredOnce && !targets.isEmpty()) {
+            original.identify(new Outgoing.Identity(
+                    List.of(original.key), senders.cluster().commitLogs().knownMarks()));
+        }
         for (List<QueueName> portion : portions.subList(1, portions.size())) {
             overflowCopies.increment();
             sends.add(senders.prepareCopy(message, portion, deduplication));
@@ -363,8 +381,6 @@ public final class LmqMessageStore implements MessageStore {
         senders.searchEarly(publication.original());
         sequences.add(publisher, publication);
     }
-
-
 
     /** Keeps only the order of the message's topic. */
     private void storeAtOnce(Publication publication) {

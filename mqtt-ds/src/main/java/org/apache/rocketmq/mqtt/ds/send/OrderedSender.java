@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import org.apache.rocketmq.mqtt.common.internal.Retry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -39,7 +39,7 @@ final class OrderedSender extends Owners.Owner<List<Outgoing>> {
     private final SendAttempts attempts;
     private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>(2); // includes those in flight
     private final Owners<Key, List<Outgoing>> owners;
-private int failures;
+    private int failures;
 
     /** Messages with the same key stay in order. Copies for backend services have no publisher. */
     record Key(String parent, TopicName topic, @Nullable ClientId publisher) implements Comparable<Key> {
@@ -74,24 +74,31 @@ private int failures;
         }
     }
 
-    OrderedSender(Key key, SendContext context, Owners<Key, List<Outgoing>> owners) { super(context.loops().ofCaller()); this.owners = owners;
+    OrderedSender(Key key, SendContext context, Owners<Key, List<Outgoing>> owners) {
+        super(context.loops().ofCaller());
+        this.owners = owners;
         this.key = key;
         this.context = context;
         this.attempts = new SendAttempts(key, context);
     }
 
     /** Queues messages, and starts the search for those that may be stored already. */
-@Override void add(List<Outgoing> messages) {
+    @Override
+    void add(List<Outgoing> messages) {
         for (Outgoing each : messages) {
             if (each.needsSearch()) {
                 attempts.searchEarly(each);
             }
         }
-        waiting.addAll(messages); if (waiting.size() == messages.size()) { sendFrom(messages.get(0)); }
+        waiting.addAll(messages);
+        if (waiting.size() == messages.size()) {
+            sendFrom(messages.get(0));
+        }
     }
 
     /** Sends the oldest message, and others with it if possible. */
     private void sendFrom(Outgoing oldest) {
+        oldest.beginTurn();
         if (oldest.isLate()) {
             drop(oldest, true, attempts.late());
             return;
@@ -100,14 +107,22 @@ private int failures;
         CompletionStage<TopicQueues> queues = known == null
                 ? context.topics().resolveInTime(key.parent(), oldest.nanosLeft())
                 : CompletableFuture.completedStage(known);
-        queues.thenApplyAsync(found -> { QueueAddress home = attempts.home(found, oldest); List<Outgoing> together = together(oldest, home); return new Flight(together, attempts.start(together, found, home)); }, loop)
-                .whenCompleteAsync((flight, fault) -> {
-                    if (fault == null) {
-                        awaitResult(flight, 0);
-                    } else {
-                        onFailure(oldest, GatewayException.of(fault));
-                    }
-                }, loop);
+        queues.thenApplyAsync(
+                        found -> {
+                            QueueAddress home = attempts.home(found, oldest);
+                            List<Outgoing> together = together(oldest, home);
+                            return new Flight(together, attempts.start(together, found, home));
+                        },
+                        loop)
+                .whenCompleteAsync(
+                        (flight, fault) -> {
+                            if (fault == null) {
+                                awaitResult(flight, 0);
+                            } else {
+                                onFailure(oldest, GatewayException.of(fault));
+                            }
+                        },
+                        loop);
     }
 
     /** The oldest message, and the ones behind it that may be in flight with it. */
@@ -149,25 +164,29 @@ private int failures;
     /** Handles the results in the order of the messages, so that they are acknowledged in this order. */
     private void awaitResult(Flight flight, int index) {
         Outgoing message = flight.messages.get(index);
-        flight.results.get(index).whenCompleteAsync((stored, fault) -> {
-            if (flight.failure != null) {
-                onResultAfterFailure(message, stored);
-            } else if (fault == null) {
-                checkOrder(flight, stored);
-                flight.done++;
-                message.stored.complete(stored);
-            } else if (flight.messages.size() > 1 && isFinal(message, GatewayException.of(fault))) {
-                flight.done++;
-                message.stored.completeExceptionally(fault);
-            } else {
-                flight.failure = GatewayException.of(fault);
-            }
-            if (index + 1 < flight.messages.size()) {
-                awaitResult(flight, index + 1);
-            } else {
-                onResults(flight);
-            }
-        }, loop);
+        flight.results
+                .get(index)
+                .whenCompleteAsync(
+                        (stored, fault) -> {
+                            if (flight.failure != null) {
+                                onResultAfterFailure(message, stored);
+                            } else if (fault == null) {
+                                checkOrder(flight, stored);
+                                flight.done++;
+                                message.stored.complete(stored);
+                            } else if (flight.messages.size() > 1 && isFinal(message, GatewayException.of(fault))) {
+                                flight.done++;
+                                message.stored.completeExceptionally(fault);
+                            } else {
+                                flight.failure = GatewayException.of(fault);
+                            }
+                            if (index + 1 < flight.messages.size()) {
+                                awaitResult(flight, index + 1);
+                            } else {
+                                onResults(flight);
+                            }
+                        },
+                        loop);
     }
 
     /** Whether the message is not sent again. */
@@ -220,33 +239,49 @@ private int failures;
         if (retry && message.isAtMostOnce && message.isUnanswered()) {
             drop(message, false, fault); // [MQTT-4.3.1-1]
         } else {
-new Retry(RETRIES, (millis, task) -> context.scheduler().after(millis, () -> loop.execute(task)), () -> !message.isLate())
-.after(fault, failures, () -> sendAgain(message), () -> drop(message, retry, fault));
+            new Retry(
+                            RETRIES,
+                            (millis, task) -> context.scheduler().after(millis, () -> loop.execute(task)),
+                            () -> !message.isLate())
+                    .after(fault, failures, () -> sendAgain(message), () -> drop(message, retry, fault));
         }
     }
 
-    private void sendAgain(Outgoing message) { failures++; sendFrom(message); }
+    private void sendAgain(Outgoing message) {
+        failures++;
+        sendFrom(message);
+    }
 
-private void drop(Outgoing message, boolean withFollowers, GatewayException fault) {
-        List<Outgoing> dropped = withFollowers ? withFollowers(message) : List.of(message); Outgoing next = removeAndPeek(dropped);
+    private void drop(Outgoing message, boolean withFollowers, GatewayException fault) {
+        List<Outgoing> dropped = withFollowers ? withFollowers() : List.of(message);
+        Outgoing next = removeAndPeek(dropped);
         dropped.forEach(each -> each.stored.completeExceptionally(fault));
         if (next != null && fault.category() == Category.UNWANTED) {
-            loop.post( () -> sendFrom(next)); // limits the stack: the next may be unwanted, too
+            loop.post(() -> sendFrom(next)); // limits the stack: the next may be unwanted, too
         } else if (next != null) {
             sendFrom(next);
         }
     }
 
-    /** The late messages, and those that would overtake this one when it is sent again [MQTT-4.6.0-5]: not QoS 0. */
-    private List<Outgoing> withFollowers(Outgoing message) {
-        return waiting.stream()
-                .filter(each -> each.isLate() || !(message.isAtMostOnce || each.isAtMostOnce))
-                .toList();
+    /** The late messages, and those that would overtake one of them when it is sent again [MQTT-4.6.0-5]: not QoS 0. */
+    private List<Outgoing> withFollowers() {
+        List<Outgoing> dropped = new ArrayList<>();
+        boolean comesAgain = false;
+        for (Outgoing each : waiting) {
+            if (each.isLate() || (comesAgain && !each.isAtMostOnce)) {
+                dropped.add(each);
+                comesAgain |= !each.isAtMostOnce;
+            }
+        }
+        return dropped;
     }
 
     /** Removes messages and returns the next one to send; null if there is none. */
     private @Nullable Outgoing removeAndPeek(List<Outgoing> done) {
         done.forEach(waiting::removeFirstOccurrence);
-            if (waiting.isEmpty()) { owners.release(key, this); } return waiting.peekFirst();
+        if (waiting.isEmpty()) {
+            owners.release(key, this);
+        }
+        return waiting.peekFirst();
     }
 }

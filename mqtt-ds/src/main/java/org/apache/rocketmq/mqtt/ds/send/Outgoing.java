@@ -11,10 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
 import org.jspecify.annotations.Nullable;
 
 /** One RocketMQ message that waits for a broker. {@code stored} completes with its position. */
@@ -45,6 +47,13 @@ final class Outgoing {
         }
     }
 
+    /**
+     * See {@link OnceKeys}.
+     *
+     * @param since the known ends of the logs, from before any search for the message
+     */
+    record Identity(List<String> keys, StartPoint since) {}
+
     /** @param startedAt on the clock of {@link PauseDetector} */
     record Search(long startedAt, CompletionStage<Optional<Stored>> result) {}
 
@@ -55,16 +64,19 @@ final class Outgoing {
     final BooleanSupplier permit; // whether this gateway may still store the message, if no broker has it
     final boolean isAtMostOnce; // dropped rather than stored twice: QoS 0 without a key to search for
     private final Host host;
-    private final long deadlineNanos;
+    private final long createdNanos;
     private final long weight;
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
+    private @Nullable Identity identity; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
 
     // Owned by the sender while this is its oldest message:
     private boolean mayBeStored;
     private boolean mayHaveCopy;
+    private long deadlineNanos;
+    private boolean hadTurn;
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
     private final Map<Broker, QueueAddress> unanswered = new HashMap<>(2);
     private boolean isRefusedInBatch;
@@ -79,6 +91,7 @@ final class Outgoing {
             long now,
             long deadlineNanos,
             Host host) {
+        this.createdNanos = host.nanos();
         this.host = host;
         this.properties = properties;
         this.body = body;
@@ -113,6 +126,29 @@ final class Outgoing {
     /** The message is useless at any other broker. To be called before it is added to its sender. */
     void bindTo(Broker broker) {
         onlyBroker = broker;
+    }
+
+    /** Lets readers skip a second copy. To be called before the message is added to its sender. */
+    void identify(@Nullable Identity as) {
+        identity = as;
+    }
+
+    @Nullable
+    Identity identity() {
+        return identity;
+    }
+
+    /** Adds the keys for readers before a send. QoS 1 needs one only if an earlier send may be stored behind this one. */
+    void addKeysFor(Broker broker) {
+        if (!needsLightQueues()) {
+            return;
+        }
+        if (identity != null) {
+            new OnceKeys(Math.max(0, identity.since.at(broker.name())), identity.keys).writeTo(properties);
+        } else if (key == null && isUnanswered()) {
+            new OnceKeys(OnceKeys.NEVER, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")))
+                    .writeTo(properties);
+        }
     }
 
     /** No publisher waits for its acknowledgement. To be called before the message is added to its sender. */
@@ -233,8 +269,24 @@ final class Outgoing {
         return weight;
     }
 
+    /**
+     * The time of a message with a key begins when it is the oldest one, so that a slow broker only slows its publisher. Its
+     * permit, and not its age, keeps it from following the messages of a later connection.
+     */
+    void beginTurn() {
+        if (key != null && !hadTurn) {
+            hadTurn = true;
+            ignoreTimeSince(createdNanos);
+        }
+    }
+
+    /** The time since then does not count towards the deadline. */
+    void ignoreTimeSince(long nanos) {
+        deadlineNanos += host.nanos() - nanos;
+    }
+
     long nanosLeft() {
-        return deadlineNanos - host.nanos();
+        return deadlineNanos - (key == null || hadTurn ? host.nanos() : createdNanos);
     }
 
     boolean isLate() {

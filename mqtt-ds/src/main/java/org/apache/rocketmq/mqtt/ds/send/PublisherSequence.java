@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -55,7 +54,7 @@ final class PublisherSequence extends Owners.Owner<Publication> {
     private @Nullable List<QueueName> lastQueues;
 
     /** Whether a step is being started. Messages that fail at once call back meanwhile. */
-private boolean running;
+    private boolean running;
 
     PublisherSequence(
             ClientId publisher,
@@ -63,7 +62,7 @@ private boolean running;
             BurstWriter bursts,
             SharedBursts shared,
             Owners<ClientId, Publication> owners) {
-super(senders.context().loops().ofCaller());
+        super(senders.context().loops().ofCaller());
         this.publisher = publisher;
         this.senders = senders;
         this.bursts = bursts;
@@ -71,18 +70,21 @@ super(senders.context().loops().ofCaller());
         this.owners = owners;
     }
 
-@Override void add(Publication publication) {
-waiting.addLast(publication);
-if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
-shared.runAfterInput(this); // the packets that came with it can join its burst
-}}
+    @Override
+    void add(Publication publication) {
+        waiting.addLast(publication);
+        if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
+            shared.runAfterInput(this); // the packets that came with it can join its burst
+        }
+    }
 
     int waiting() {
         return waiting.size();
     }
 
     /** The waiting messages, if they may be stored now in a burst with those of other publishers; otherwise null. */
-    @Nullable Share offer() {
+    @Nullable
+    Share offer() {
         if (waiting.isEmpty() || waiting.size() > LARGEST_SHARE) {
             return null;
         }
@@ -101,10 +103,10 @@ shared.runAfterInput(this); // the packets that came with it can join its burst
                 && !senders.unconfirmed().hasAnyOf(publisher);
     }
 
-/** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
-void take(Share share) { beginBurst(share.messages()); }
-
-
+    /** Removes the offered messages, which must then be {@linkplain #stored(Share) stored}. */
+    void take(Share share) {
+        beginBurst(share.messages());
+    }
 
     /** All messages of the share are finished. */
     void stored(Share share) {
@@ -115,32 +117,46 @@ void take(Share share) { beginBurst(share.messages()); }
         stored(queuesOf(share.messages()), first);
     }
 
-void run() {
-if (running) { return; }
-running = true;
-boolean hasStarted = true;
-while (hasStarted && !waiting.isEmpty()) { hasStarted = start(waiting.getFirst()); }
-running = false;
-if (waiting.isEmpty() && storing == 0 && knownToPeers == null) { owners.release(publisher, this); }
-}
+    void run() {
+        if (running) {
+            return;
+        }
+        running = true;
+        boolean hasStarted = true;
+        while (hasStarted && !waiting.isEmpty()) {
+            hasStarted = start(waiting.getFirst());
+        }
+        running = false;
+        if (waiting.isEmpty() && storing == 0 && knownToPeers == null) {
+            owners.release(publisher, this);
+        }
+    }
 
-/** Starts to store the first message, alone or in a burst. False if it has to wait. */
-private boolean start(Publication next) {
-if (!next.hasSubscribers()) {
-waiting.removeFirst();
-senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
-return true;
-}
-if (mustWait(next)) { return false; }
-List<Publication> burst = storing == 0 ? burst() : List.of();
-if (burst.isEmpty()) { store(waiting.removeFirst()); return true; }
-if (knownToPeers != null && !haveLastQueues(burst)) { return false; }
-beginBurst(burst);
-bursts.store(burst).whenCompleteAsync((done, fault) -> stored(queuesOf(burst), fault), loop);
-return true;
-}
+    /** Starts to store the first message, alone or in a burst. False if it has to wait. */
+    private boolean start(Publication next) {
+        if (!next.hasSubscribers()) {
+            waiting.removeFirst();
+            senders.store(next).whenComplete((stored, fault) -> next.finish(fault));
+            return true;
+        }
+        if (mustWait(next)) {
+            return false;
+        }
+        List<Publication> burst = storing == 0 ? burst() : List.of();
+        if (burst.isEmpty()) {
+            store(waiting.removeFirst());
+            return true;
+        }
+        if (knownToPeers != null && !haveLastQueues(burst)) {
+            return false;
+        }
+        beginBurst(burst);
+        bursts.store(burst).whenCompleteAsync((done, fault) -> stored(queuesOf(burst), fault), loop);
+        return true;
+    }
 
-    private void beginBurst(List<Publication> burst) { storing++;
+    private void beginBurst(List<Publication> burst) {
+        storing++;
         burst.forEach(each -> waiting.removeFirst());
         openSender = null;
         if (knownToPeers == null) {
@@ -188,16 +204,22 @@ return true;
         return burst.stream().flatMap(each -> each.queues().stream()).collect(Collectors.toSet());
     }
 
-private void store(Publication next) {
-// The search for a repeated message may end with a copy, which later messages must not overtake.
-openSender = next.original().outgoing().mayBeStored() ? null : next.original().sender();
-lastQueues = (knownToPeers == null && storing == 0) || next.queues().equals(lastQueues) ? next.queues() : null;
-storing++;
-senders.store(next).thenCompose(stored -> bursts.addToQueuesIfMissing(next, stored)).whenCompleteAsync((done, fault) -> {
-next.finish(fault);
-stored(next.queues(), next.comesAgainAfter(fault) ? fault : null);
-}, loop);
-}
+    private void store(Publication next) {
+        // The search for a repeated message may end with a copy, which later messages must not overtake.
+        openSender = next.original().outgoing().mayBeStored()
+                ? null
+                : next.original().sender();
+        lastQueues = (knownToPeers == null && storing == 0) || next.queues().equals(lastQueues) ? next.queues() : null;
+        storing++;
+        senders.store(next)
+                .thenCompose(stored -> bursts.addToQueuesIfMissing(next, stored))
+                .whenCompleteAsync(
+                        (done, fault) -> {
+                            next.finish(fault);
+                            stored(next.queues(), next.comesAgainAfter(fault) ? fault : null);
+                        },
+                        loop);
+    }
 
     /**
      * @param fault of a message that the client sends again on its next connection. The waiting ones must not overtake it,
@@ -209,9 +231,12 @@ stored(next.queues(), next.comesAgainAfter(fault) ? fault : null);
             noteUnconfirmed(queues);
         }
         storing--;
-            knownToPeers = known == null ? knownToPeers : known;
-            if (fault != null) {
-                List<Publication> dropped = List.copyOf(waiting); waiting.clear(); dropped.forEach(each -> each.finish(fault)); }
+        knownToPeers = known == null ? knownToPeers : known;
+        if (fault != null) {
+            List<Publication> dropped = List.copyOf(waiting);
+            waiting.clear();
+            dropped.forEach(each -> each.finish(fault));
+        }
         if (known != null) {
             known.thenRunAsync(() -> peersAnswered(known, queues), loop);
         }

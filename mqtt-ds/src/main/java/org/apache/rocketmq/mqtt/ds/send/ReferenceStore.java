@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReferenceStore {
 
-    /** A message of a reference, and the light queues that get it. */
-    record Entry(Reference.Target target, Message message, Set<QueueName> queues) {}
+    /** A message of a reference, the light queues that get it, and the key that its copy would have. */
+    record Entry(Reference.Target target, Message message, Set<QueueName> queues, String key) {}
 
     /** What a search needs to know of a message, without its payload. */
     record Sought(String key, TopicName topic, @Nullable ClientId publisher) {}

@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.TraceStep;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.port.Tracer;
@@ -64,7 +66,9 @@ final class ReferenceWriter implements ReferenceStore {
         TopicQueues queues = senders.context().topics().known(topic());
         int hash = senders.context().brokerChoice().hashOf(message.topic(), message.publisher());
         QueueAddress home = queues == null ? null : queues.home(hash);
-        return home != null && home.broker().equals(broker) && senders.arrivals().allReadReferences();
+        return home != null
+                && home.broker().equals(broker)
+                && senders.arrivals().allReadReferences();
     }
 
     @Override
@@ -84,6 +88,9 @@ final class ReferenceWriter implements ReferenceStore {
         recent.add(reference.contentId(), broker, messages);
         Outgoing outgoing =
                 senders.outgoing(reference, broker, false, () -> permit.getAsBoolean() && canReferAt(broker, first));
+        if (messages.stream().anyMatch(each -> each.qos() == Qos.EXACTLY_ONCE)) {
+            outgoing.identify(identityOf(entries, broker));
+        }
         outgoing.allowWithoutSlave(); // the service has its acknowledgement already
         CompletionStage<Void> done = senders.submit(
                         new OrderedSender.Key(topic(), first.topic(), first.publisher()), outgoing)
@@ -97,6 +104,16 @@ final class ReferenceWriter implements ReferenceStore {
         senders.arrivals()
                 .onSend(reference.queues().keySet().stream().map(QueueName::new).toList(), done);
         return done;
+    }
+
+    /** No copy is before the messages themselves. */
+    private static Outgoing.Identity identityOf(List<Entry> entries, Broker broker) {
+        return new Outgoing.Identity(
+                entries.stream()
+                        .map(each -> MessageCodec.uniqueKeyOf(each.key()))
+                        .toList(),
+                StartPoint.EARLIEST.with(
+                        broker.name(), broker.positionOf(entries.get(0).target().logOffset())));
     }
 
     private Reference referenceTo(List<Entry> entries, String key) {

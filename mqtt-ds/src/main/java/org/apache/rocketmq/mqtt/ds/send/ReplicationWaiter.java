@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.common.MixAll;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
@@ -45,8 +45,8 @@ final class ReplicationWaiter {
     /** A broker is polled as long as it has an entry. */
     private final Map<Broker, Backlog> backlogs = new HashMap<>();
 
-/** For other threads: the brokers with too many fruitless polls. */
-private final Set<Broker> stalled = ConcurrentHashMap.newKeySet();
+    /** For other threads: the brokers with too many fruitless polls. */
+    private final Set<Broker> stalled = ConcurrentHashMap.newKeySet();
 
     private static final class Backlog {
         List<Waiting> messages = new ArrayList<>();
@@ -87,7 +87,7 @@ private final Set<Broker> stalled = ConcurrentHashMap.newKeySet();
 
     /** @param ends asks a broker for the ends of the commit logs of its master and slaves */
     ReplicationWaiter(Function<Broker, CompletionStage<CommitLogEnds>> ends, Scheduler scheduler, Executor owner) {
-this.owner = owner;
+        this.owner = owner;
         this.ends = ends;
         this.scheduler = scheduler;
     }
@@ -102,17 +102,26 @@ this.owner = owner;
             return CompletableFuture.completedStage(null);
         }
         Waiting message = new Waiting(broker, position, needsSlave);
-        owner.execute(() -> { boolean isFirst = !backlogs.containsKey(broker); backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message); if (isFirst) { poll(broker); } });
+        owner.execute(() -> {
+            boolean isFirst = !backlogs.containsKey(broker);
+            backlogs.computeIfAbsent(broker, fresh -> new Backlog()).messages.add(message);
+            if (isFirst) {
+                poll(broker);
+            }
+        });
         return message.copied;
     }
 
     private void poll(Broker broker) {
-        ends.apply(broker).whenCompleteAsync((now, fault) -> {
-            if (fault != null) {
-                LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
-            }
-            removeFinished(broker, now).forEach(Runnable::run);
-        }, owner);
+        ends.apply(broker)
+                .whenCompleteAsync(
+                        (now, fault) -> {
+                            if (fault != null) {
+                                LOG.debug("broker={} does not report its replication: {}", broker, fault.toString());
+                            }
+                            removeFinished(broker, now).forEach(Runnable::run);
+                        },
+                        owner);
     }
 
     /** Returns the calls that end their waits, and plans the next request if other messages are left. */
@@ -133,8 +142,11 @@ this.owner = owner;
         backlog.messages = left;
         backlog.fruitlessPolls = finished.isEmpty() ? backlog.fruitlessPolls + 1 : 0;
         if (backlog.fruitlessPolls == STALLED_AFTER) {
-            stalled.add(broker); LOG.error("{}", noSlave(broker));
-        } else if (backlog.fruitlessPolls == 0) { stalled.remove(broker); }
+            stalled.add(broker);
+            LOG.error("{}", noSlave(broker));
+        } else if (backlog.fruitlessPolls == 0) {
+            stalled.remove(broker);
+        }
         if (left.isEmpty()) {
             backlogs.remove(broker);
         } else {
@@ -150,8 +162,6 @@ this.owner = owner;
                 .map(ReplicationWaiter::noSlave)
                 .toList();
     }
-
-
 
     private static Finding noSlave(Broker broker) {
         return Finding.noSlave(new Server("", broker.name(), MixAll.MASTER_ID, broker.address()));

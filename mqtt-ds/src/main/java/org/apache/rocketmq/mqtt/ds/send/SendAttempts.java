@@ -56,7 +56,8 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     /** Starts the search for a message that may be stored already, before it is the oldest one. */
     void searchEarly(Outgoing message) {
         TopicQueues known = context.duplicates().hasRoom() ? context.topics().known(key.parent()) : null;
-        QueueAddress home = known == null || message.onlyBroker() != null ? null : home(known, message); if (known != null && home != null && message.key != null) {
+        QueueAddress home = known == null || message.onlyBroker() != null ? null : home(known, message);
+        if (known != null && home != null && message.key != null) {
             message.searchStarted(search(message, message.key, known, home));
         }
     }
@@ -129,17 +130,23 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
         if (sought == null) {
             return sendAlone(message, home);
         }
+        long waitsSince = context.calls().host().nanos();
         Search started = message.takeSearch();
         Search search = started == null ? search(message, sought, queues, home) : started;
-        return search.result().thenComposeAsync(stored -> {
-            if (stored.isPresent()) {
-                // While the master is away, only a slave can have answered.
-                Broker at = stored.get().broker();
-                return acknowledged(message, home, stored.get(), !at.hasMaster() || at.showsOnlyCopiedMessages());
-            }
-            message.notFound(search.startedAt());
-            return sendAlone(message, home);
-        }, context.loops().ofCaller());
+        return search.result()
+                .thenComposeAsync(
+                        stored -> {
+                            if (stored.isPresent()) {
+                                // While the master is away, only a slave can have answered.
+                                Broker at = stored.get().broker();
+                                return acknowledged(
+                                        message, home, stored.get(), !at.hasMaster() || at.showsOnlyCopiedMessages());
+                            }
+                            message.notFound(search.startedAt());
+                            message.ignoreTimeSince(waitsSince);
+                            return sendAlone(message, home);
+                        },
+                        context.loops().ofCaller());
     }
 
     private Search search(Outgoing message, String sought, TopicQueues queues, QueueAddress home) {
@@ -201,7 +208,9 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
                 ? sendIfAllowed(message, home)
                 : placement
                         .prepare(home.broker(), message.properties)
-                        .thenComposeAsync(prepared -> sendIfAllowed(message, home), context.loops().ofCaller());
+                        .thenComposeAsync(
+                                prepared -> sendIfAllowed(message, home),
+                                context.loops().ofCaller());
     }
 
     private CompletionStage<Stored> sendIfAllowed(Outgoing message, QueueAddress home) {
@@ -221,6 +230,7 @@ record SendAttempts(OrderedSender.Key key, SendContext context) {
     private List<CompletionStage<Stored>> send(List<Outgoing> messages, QueueAddress home) {
         List<Content> contents = new ArrayList<>(messages.size());
         for (Outgoing each : messages) {
+            each.addKeysFor(home.broker());
             context.placement().place(home.broker(), each.properties);
             contents.add(new Content(context.rules().apply(key, home.broker(), each), Payload.of(each.body)));
         }

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import java.util.Collection;
-import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;

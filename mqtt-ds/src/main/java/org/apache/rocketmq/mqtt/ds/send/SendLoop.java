@@ -2,21 +2,36 @@
 package org.apache.rocketmq.mqtt.ds.send;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
 /** A thread that owns state of the sends. A task that is given to it on that thread runs at once. */
 final class SendLoop implements Executor {
-private final EventExecutor thread;
+    private final EventExecutor thread;
 
-SendLoop(EventExecutor thread) { this.thread = thread; }
+    SendLoop(EventExecutor thread) {
+        this.thread = thread;
+    }
 
-boolean isCurrent() { return thread.inEventLoop(); }
+    boolean isCurrent() {
+        return thread.inEventLoop();
+    }
 
-@Override public void execute(Runnable task) { if (isCurrent()) { task.run(); } else { post(task); } }
+    @Override
+    public void execute(Runnable task) {
+        if (isCurrent()) {
+            task.run();
+        } else {
+            post(task);
+        }
+    }
 
-/** Runs a task behind those that wait, when the thread has handled all input that is there. */
-void post(Runnable task) {
-try { thread.execute(task); } catch (RejectedExecutionException stopped) {
-task.run(); // the gateway stops, and the task has to fail its messages
-}}
+    /** Runs a task behind those that wait, when the thread has handled all input that is there. */
+    void post(Runnable task) {
+        try {
+            thread.execute(task);
+        } catch (RejectedExecutionException stopped) {
+            task.run(); // the gateway stops, and the task has to fail its messages
+        }
+    }
 }

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /** Gives RocketMQ messages to their {@link OrderedSender}s, and announces those that are stored. Any thread. */
 record Senders(
-        SendContext context, Owners<OrderedSender.Key, List<Outgoing>> ordered,
+        SendContext context,
+        Owners<OrderedSender.Key, List<Outgoing>> ordered,
         SendSettings settings,
         Cluster cluster,
         ArrivalListener arrivals,
@@ -178,6 +179,7 @@ record Senders(
 
     private CompletionStage<Stored> storeAndAnnounce(Publication publication, Send send) {
         if (!send.queues().isEmpty()) {
+            send.outgoing().identify(publication.original().outgoing().identity());
             unconfirmed.addTo(send.outgoing(), publication.message().publisher());
         }
         return submit(send.sender(), send.outgoing()).whenComplete((stored, fault) -> {

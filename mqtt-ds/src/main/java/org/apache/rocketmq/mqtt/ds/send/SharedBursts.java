@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.ds.broker.Broker;
@@ -92,7 +91,8 @@ final class SharedBursts {
                     continue;
                 }
             }
-            share.sequence().take(share); burst.add(share);
+            share.sequence().take(share);
+            burst.add(share);
         }
         store(burst);
     }
@@ -104,10 +104,13 @@ final class SharedBursts {
         stored.increment();
         List<Publication> burst = new ArrayList<>();
         shares.forEach(each -> burst.addAll(each.messages()));
-        Stages.start(() -> writer.store(burst), Runnable::run).whenCompleteAsync((done, fault) -> {
-            burst.forEach(each -> each.finish(fault));
-            shares.forEach(each -> each.sequence().stored(each));
-        }, shares.get(0).sequence().loop);
+        CompletionStage<Void> result = Stages.start(() -> writer.store(burst), Runnable::run);
+        result.whenCompleteAsync(
+                (done, fault) -> {
+                    burst.forEach(each -> each.finish(fault));
+                    shares.forEach(each -> each.sequence().stored(each));
+                },
+                shares.get(0).sequence().loop);
     }
 
     /** Where a message can be stored in a burst with those of other publishers; null if it has to go alone. */

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.Cache;
 import com.google.common.base.Ticker;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.ds.format.EarlierMessage;
@@ -31,10 +27,14 @@ final class UnconfirmedMessages {
     private static final int MOST_PUBLISHERS = 10_000;
 
     /** The latest message comes first. */
-private final Cache<ClientId, List<EarlierMessage>> publishers;
+    private final Cache<ClientId, List<EarlierMessage>> publishers;
 
     UnconfirmedMessages(Ticker ticker) {
-        this.publishers = CacheBuilder.newBuilder().maximumSize(MOST_PUBLISHERS).expireAfterWrite(KEPT).ticker(ticker).build();
+        this.publishers = CacheBuilder.newBuilder()
+                .maximumSize(MOST_PUBLISHERS)
+                .expireAfterWrite(KEPT)
+                .ticker(ticker)
+                .build();
     }
 
     /** @param messages the latest of some queues; they replace earlier ones of the same queue and broker */
@@ -56,13 +56,12 @@ private final Cache<ClientId, List<EarlierMessage>> publishers;
     }
 
     boolean hasAnyOf(ClientId publisher) {
-        return  !of(publisher).isEmpty();
+        return !of(publisher).isEmpty();
     }
 
     private List<EarlierMessage> of(ClientId publisher) {
         // Even a read that finds nothing would write a counter that all loops share.
-List<EarlierMessage> messages = publishers.size() == 0 ? null : publishers.getIfPresent(publisher); return messages == null ? List.of() : messages;
+        List<EarlierMessage> messages = publishers.size() == 0 ? null : publishers.getIfPresent(publisher);
+        return messages == null ? List.of() : messages;
     }
-
-
 }

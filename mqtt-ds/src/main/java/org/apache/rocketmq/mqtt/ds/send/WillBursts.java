@@ -36,7 +36,7 @@ final class WillBursts {
     }
 
     WillBursts(Senders senders, BurstWriter writer) {
-this.loop = senders.context().loops().main;
+        this.loop = senders.context().loops().main;
         this.senders = senders;
         this.writer = writer;
     }
@@ -54,14 +54,22 @@ this.loop = senders.context().loops().main;
         String parent = publication.original().sender().parent();
         TopicDirectory directory = senders.context().topics();
         String topic = directory.known(parent) == null ? parent : directory.storedIn(parent);
-        loop.execute(() -> { topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
-        storeWaiting(topic); });
+        loop.execute(() -> {
+            topics.computeIfAbsent(topic, first -> new Backlog()).waiting.addLast(publication);
+            storeWaiting(topic);
+        });
         return true;
     }
 
     private void storeWaiting(String topic) {
         for (List<List<Publication>> flight = take(topic); !flight.isEmpty(); flight = take(topic)) {
-            storeTogether(flight).whenCompleteAsync((done, fault) -> { ended(topic); storeWaiting(topic); }, loop::post); // limits the stack
+            storeTogether(flight)
+                    .whenCompleteAsync(
+                            (done, fault) -> {
+                                ended(topic);
+                                storeWaiting(topic);
+                            },
+                            loop::post); // limits the stack
         }
     }
 

@@ -5,11 +5,14 @@ import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.ResponseCode;
 import org.apache.rocketmq.remoting.protocol.body.ConsumeQueueData;
@@ -23,8 +26,14 @@ import org.apache.rocketmq.remoting.protocol.header.PullMessageResponseHeader;
  * @param entries the commit-log offsets of its messages
  * @param firstKept the messages before this offset have expired
  * @param names all light queues that have these messages
+ * @param contents of some messages, by offset
  */
-record ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
+record ScriptedQueue(
+        List<Long> entries, long firstKept, List<String> names, Map<Integer, MessageCodec.Encoded> contents) {
+
+    ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
+        this(entries, firstKept, names, Map.of());
+    }
 
     RemotingCommand positions(List<Long> commitLogOffsets) {
         QueryConsumeQueueResponseBody body = new QueryConsumeQueueResponseBody();
@@ -78,6 +87,11 @@ record ScriptedQueue(List<Long> entries, long firstKept, List<String> names) {
         MessageExt message = new MessageExt();
         message.setTopic("t");
         message.setBody(new byte[] {1});
+        MessageCodec.Encoded content = contents.get(offset);
+        if (content != null) {
+            message.setBody(content.body().bytes());
+            MessageAccessor.setProperties(message, new HashMap<>(content.properties()));
+        }
         message.setQueueOffset(offset);
         message.setCommitLogOffset(entries.get(offset));
         message.putUserProperty("INNER_MULTI_DISPATCH", String.join(",", names));

@@ -85,7 +85,11 @@ final class SharedQueueReaderTest {
         broker = Objects.requireNonNull(cluster.broker("broker-a"));
         LmqMeters lmqMeters = new LmqMeters(meters);
         calls = new QueueReader(
-                cluster.calls(), Buckets.ownQueue(cluster.calls(), broker, QUEUE), lmqMeters, new RecentBursts());
+                cluster.calls(),
+                Buckets.ownQueue(cluster.calls(), broker, QUEUE),
+                lmqMeters,
+                new RecentBursts(),
+                new LateCopies());
         context = new QueueReaderContext(
                 scheduler,
                 new EventLoops(),

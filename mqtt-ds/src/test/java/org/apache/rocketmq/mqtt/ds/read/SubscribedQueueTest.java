@@ -121,7 +121,11 @@ final class SubscribedQueueTest {
         return new SharedQueueReader(
                 subscribed,
                 new QueueReader(
-                        Brokers.silent(), Buckets.ownQueue(Brokers.silent(), at, QUEUE), meters, new RecentBursts()),
+                        Brokers.silent(),
+                        Buckets.ownQueue(Brokers.silent(), at, QUEUE),
+                        meters,
+                        new RecentBursts(),
+                        new LateCopies()),
                 from,
                 new QueueReaderContext(
                         scheduler,

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.rocketmq.common.message.MessageAccessor;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
@@ -180,6 +183,24 @@ final class DuplicateCheckTest {
     }
 
     @Test
+    void waitsForABrokerThatIsSlowToReportItsProgress() throws Exception {
+        Broker broker = brokerWithoutMessages();
+        AtomicInteger polls = new AtomicInteger();
+        DuplicateCheck patient = new DuplicateCheck(
+                cluster.calls(),
+                (at, topic) -> polls.incrementAndGet() < 4
+                        ? CompletableFuture.completedStage(null)
+                        : cluster.commitLogs().refreshProgress(at, topic),
+                scheduler,
+                meters,
+                Duration.ofMinutes(1));
+
+        assertThat(done(patient.find(
+                        new TopicQueues(List.of(), List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key")))
+                .isEmpty();
+    }
+
+    @Test
     void asksForTheRuntimeInfoOnceIfTheLogEndsWithAMessageWithoutAKey() throws Exception {
         Broker broker = brokerOfVersion5();
         reportsVersion5(600).hasLog(200, "a", "b", "").indexes("a", 200);
@@ -301,8 +322,8 @@ final class DuplicateCheckTest {
     }
 
     private Optional<Outgoing.Stored> check(Broker broker, List<QueueAddress> readable) throws Exception {
-        DuplicateCheck duplicates =
-                new DuplicateCheck(cluster.calls(), cluster.commitLogs()::refreshProgress, recording, meters);
+        DuplicateCheck duplicates = new DuplicateCheck(
+                cluster.calls(), cluster.commitLogs()::refreshProgress, recording, meters, Duration.ofSeconds(3));
         return done(duplicates.find(
                 new TopicQueues(readable, List.of()), Map.of(broker, Optional.empty()), "parent", 0, "key"));
     }

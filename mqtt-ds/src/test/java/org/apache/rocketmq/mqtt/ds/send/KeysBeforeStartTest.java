@@ -26,7 +26,8 @@ final class KeysBeforeStartTest {
     private final List<String> stored =
             new ArrayList<>(IntStream.range(0, 100).mapToObj(i -> "k" + i).toList());
     private final List<Long> pulls = new ArrayList<>();
-    private final KeysBeforeStart keys = new KeysBeforeStart(this::pull, new KeyScanner(this::pull, Runnable::run), Runnable::run);
+    private final KeysBeforeStart keys =
+            new KeysBeforeStart(this::pull, new KeyScanner(this::pull, Runnable::run), Runnable::run);
     private boolean fails;
     private long logFileBytes;
     private LongPredicate isIndexed = offset -> false;

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import io.netty.util.concurrent.ImmediateEventExecutor;
-import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -29,6 +27,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Brokers;
 import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.TopicDirectory;
+import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
 import org.junit.jupiter.api.Test;
 
 /** The cluster is not connected: all sends fail and are retried. */
@@ -38,7 +37,9 @@ final class OrderedSenderTest {
 
     private final CountingMeters meters = new CountingMeters();
     private final DelayedTasks delayed = new DelayedTasks();
-    private final SendLoops loops = new SendLoops(new EventLoops(), ImmediateEventExecutor.INSTANCE); private final Owners<OrderedSender.Key, List<Outgoing>> senders = new Owners<>((key, all) -> new OrderedSender(key, context(), all));
+    private final SendLoops loops = new SendLoops(new EventLoops(), ImmediateEventExecutor.INSTANCE);
+    private final Owners<OrderedSender.Key, List<Outgoing>> senders =
+            new Owners<>((key, all) -> new OrderedSender(key, context(), all));
 
     @Test
     void keysOfDevicesWithTheirOwnTopicsUseAllBucketsOfAMap() {
@@ -88,6 +89,15 @@ final class OrderedSenderTest {
         assertThat(atMostOnce.stored).isNotDone();
     }
 
+    @Test
+    void dropsThoseAfterALateOneThatIsBehindQos0_MQTT_4_6_0_5() {
+        Outgoing behind = message(SECONDS.toNanos(60));
+
+        senders.add(KEY, List.of(message(0, true), message(0), behind));
+
+        assertThat(behind.stored).isCompletedExceptionally();
+    }
+
     private static Outgoing message(long inNanos) {
         return message(inNanos, false);
     }
@@ -100,11 +110,17 @@ final class OrderedSenderTest {
         Cluster cluster = new Cluster(
                 List.of("127.0.0.1:1"), TestSettings.OPEN, new InMemoryMetadata(new InMemoryRoutes()), delayed, meters);
         BrokerCalls calls = Brokers.silent();
-        return new SendContext(loops,
+        return new SendContext(
+                loops,
                 new TopicDirectory(cluster, false, 1, "default", Set.of(), meters),
                 calls,
                 new BatchSender(calls.sends(), loops, 1_000),
-                new DuplicateCheck(calls, (broker, topic) -> CompletableFuture.completedStage(null), delayed, meters),
+                new DuplicateCheck(
+                        calls,
+                        (broker, topic) -> CompletableFuture.completedStage(null),
+                        delayed,
+                        meters,
+                        Duration.ofSeconds(3)),
                 List::of,
                 BrokerChoice.FIRST_LEVEL,
                 delayed,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.send;
 
-import com.google.common.base.Ticker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ticker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,12 @@ final class UnconfirmedMessagesTest {
     private static final ClientId PUBLISHER = new ClientId("device");
 
     private final AtomicLong now = new AtomicLong();
-    private final UnconfirmedMessages unconfirmed = new UnconfirmedMessages(new Ticker() { @Override public long read() { return now.get(); } });
+    private final UnconfirmedMessages unconfirmed = new UnconfirmedMessages(new Ticker() {
+        @Override
+        public long read() {
+            return now.get();
+        }
+    });
 
     @Test
     void theNextMessageNamesTheLatestOfEachQueue() {

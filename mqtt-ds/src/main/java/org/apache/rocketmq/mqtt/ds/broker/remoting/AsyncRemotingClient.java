@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker.remoting;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.net.SocketAddress;
 import java.util.List;
@@ -261,6 +262,11 @@ public final class AsyncRemotingClient implements AutoCloseable {
                     RequestCode.GET_MAX_OFFSET -> link.send(request, pending);
             default -> link.sendBehind(request, pending);
         }
+    }
+
+    /** The thread of the main connections. */
+    public EventLoop loop() {
+        return thread.next();
     }
 
     /** Whether event loops have connections of their own to a server. */

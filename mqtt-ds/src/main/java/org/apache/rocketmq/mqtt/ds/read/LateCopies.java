@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.ds.read;
+
+import com.google.common.cache.CacheBuilder;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.mqtt.ds.broker.Broker;
+import org.apache.rocketmq.mqtt.ds.bucket.LightQueue;
+import org.apache.rocketmq.mqtt.ds.format.MessageCodec;
+import org.apache.rocketmq.mqtt.ds.format.OnceKeys;
+import org.apache.rocketmq.mqtt.ds.format.Reference;
+
+/**
+ * Finds the second copies of messages in light queues. A broker can store a send at any time after its time-out, and has
+ * no fence against that. The result follows from the entries alone, so all gateways deliver the same copy: the first.
+ *
+ * <p>Any thread. A reader takes the keys before its offset out of the cache, owns them, and puts them back.
+ */
+final class LateCopies {
+    /** A copy is found if the first one is at most so many messages before it in the queue. */
+    static final int MOST_MESSAGES = 2_048;
+
+    private static final int MOST_PER_PULL = 32;
+    private static final int BYTES_OF_KEY = 150;
+    private static final int BYTES_OF_RANGE = 400;
+    private static final CompletionStage<Set<Long>> NONE = CompletableFuture.completedStage(Set.of());
+
+    /** What is evicted is read again if it is needed. */
+    private final Map<End, Range> ranges = CacheBuilder.newBuilder()
+            .maximumWeight(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64))
+            .<End, Range>weigher((end, range) -> BYTES_OF_RANGE + range.keys.size() * BYTES_OF_KEY)
+            .build()
+            .asMap();
+
+    /** @param offset behind a range, see {@link Broker#counted} */
+    private record End(String queue, Broker broker, long offset) {
+        static End at(LightQueue queue, long offset) {
+            return new End(queue.name(), queue.broker(), queue.broker().counted(offset));
+        }
+    }
+
+    /**
+     * The log positions of the messages among some entries that must not be delivered. Reads earlier entries if needed.
+     *
+     * @param first offset of the entries
+     */
+    CompletionStage<Set<Long>> among(LightQueue queue, long first, List<MessageExt> entries) {
+        if (entries.isEmpty()) {
+            return NONE;
+        }
+        Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
+        boolean hasKeys = false;
+        long since = OnceKeys.NEVER;
+        for (int i = 0; i < entries.size(); i++) {
+            OnceKeys once = OnceKeys.of(entries.get(i));
+            if (once != null && queue.has(entries.get(i))) {
+                hasKeys = true;
+                since = Math.min(since, once.since());
+            }
+        }
+        if (known == null && !hasKeys) {
+            return NONE;
+        }
+        Range range = known == null ? new Range(first, positionOf(queue, entries.get(0))) : known;
+        End end = End.at(queue, first + entries.size());
+        return readBack(queue, range, since, Math.max(0, first - MOST_MESSAGES), 1)
+                .thenApply(read -> {
+                    Set<Long> copies = new HashSet<>();
+                    entries.forEach(entry -> range.add(queue, entry, copies));
+                    range.trim();
+                    ranges.put(end, range);
+                    return copies;
+                });
+    }
+
+    /** A reader has got these entries from memory, where none has a key. */
+    void pass(LightQueue queue, long first, int entries) {
+        Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
+        if (known != null) {
+            ranges.put(End.at(queue, first + entries), known);
+        }
+    }
+
+    /** Extends a range back to a log position, but not below an offset. In a quiet queue, one entry is enough. */
+    private static CompletionStage<Void> readBack(LightQueue queue, Range range, long since, long lowest, int count) {
+        if (range.firstPosition <= since || range.firstOffset <= lowest || range.keys.size() >= MOST_MESSAGES) {
+            return CompletableFuture.completedStage(null);
+        }
+        Range before = new Range(Math.max(lowest, range.firstOffset - count), Long.MAX_VALUE);
+        return read(queue, before, before.firstOffset, range.firstOffset).thenCompose(read -> {
+            range.prepend(before);
+            return readBack(queue, range, since, lowest, MOST_PER_PULL);
+        });
+    }
+
+    private static CompletionStage<Void> read(LightQueue queue, Range into, long from, long to) {
+        return queue.pull(from, (int) (to - from), 0).thenCompose(response -> {
+            long offset = response.firstFrom(from);
+            for (MessageExt entry : response.messages()) {
+                if (offset++ < to) {
+                    into.add(queue, entry, new HashSet<>());
+                }
+            }
+            return response.next() > from && response.next() < to
+                    ? read(queue, into, response.next(), to)
+                    : CompletableFuture.completedStage(null);
+        });
+    }
+
+    private static long positionOf(LightQueue queue, MessageExt entry) {
+        return queue.broker().positionOf(entry.getCommitLogOffset());
+    }
+
+    /** The keys of consecutive entries. */
+    private static final class Range {
+        private long firstOffset;
+        private long firstPosition;
+
+        /** With the log position of their latest copy; the oldest key comes first. */
+        private Map<String, Long> keys = new LinkedHashMap<>();
+
+        Range(long firstOffset, long firstPosition) {
+            this.firstOffset = firstOffset;
+            this.firstPosition = firstPosition;
+        }
+
+        void add(LightQueue queue, MessageExt entry, Set<Long> copies) {
+            long position = positionOf(queue, entry);
+            firstPosition = Math.min(firstPosition, position);
+            if (!queue.has(entry)) {
+                return;
+            }
+            OnceKeys once = OnceKeys.of(entry);
+            if (once == null) {
+                if (keys.containsKey(MessageCodec.uniqueKey(entry)) && Reference.decode(entry) == null) {
+                    copies.add(position); // the first attempt of QoS 1, behind the second
+                }
+                return;
+            }
+            Reference reference = Reference.decode(entry, queue.name());
+            for (int number : reference == null ? List.of(0) : reference.numbersIn(queue.name())) {
+                String key = once.keys().get(number);
+                Long earlier = key.isEmpty() ? null : keys.put(key, position + number);
+                if (earlier != null && earlier >= once.since()) {
+                    copies.add(position + number);
+                }
+            }
+        }
+
+        /** If the range before has no entries, they have expired, and so have all earlier ones. */
+        void prepend(Range before) {
+            firstOffset = before.firstPosition < firstPosition ? before.firstOffset : 0;
+            firstPosition = Math.min(firstPosition, before.firstPosition);
+            before.keys.putAll(keys);
+            keys = before.keys;
+        }
+
+        void trim() {
+            for (Iterator<String> oldest = keys.keySet().iterator(); keys.size() > MOST_MESSAGES; oldest.remove()) {
+                oldest.next();
+            }
+        }
+    }
+}
