@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
@@ -88,6 +89,7 @@ public final class FakePorts {
     public final PortControl routeAdds = new PortControl();
     public final PortControl writes = new PortControl();
     public final PortControl releases = new PortControl();
+    public final PortControl claimBarriers = new PortControl();
     /** Delays the publication of wills. */
     public final PortControl reports = new PortControl();
 
@@ -192,7 +194,12 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedSessions implements SessionStore, SessionParking, DrainedWills {
+    private final class GatedSessions implements SessionStore, SessionParking, DrainedWills, ClaimBarrier {
+        @Override
+        public CompletionStage<Void> claimsKnownToAll() {
+            return claimBarriers.pass(() -> CompletableFuture.completedStage(null));
+        }
+
         @Override
         public CompletionStage<Void> delayWill(Claim claim, Duration delay) {
             return writes.pass(() -> metadata.delayWill(claim, delay));

@@ -15,7 +15,7 @@ public interface Peers {
      * Sends a request to a node.
      *
      * @return fails with category RETRY if there is no answer within a second or two, or too many requests wait. The
-     *     node may have received the request nevertheless
+     *     node may have received the request nevertheless. Requests for takeovers and groups wait as long as the connection lasts
      */
     CompletionStage<Payload> ask(String node, Service service, Payload request);
 
@@ -26,6 +26,11 @@ public interface Peers {
     void onLink(Consumer<String> linked);
 
     boolean isLinked(String node);
+
+    /** Whether the host of a node has refused the last connection, so that its process has ended. Not for plug-ins. */
+    default boolean hasStopped(String node) {
+        return false;
+    }
 
     /** The kinds of requests. The number is part of the protocol between nodes. */
     enum Service {

@@ -19,15 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a group that are connected, but not to its holder: they move, or the holder has changed. Their messages
- * stay reserved until they join or their time is over. Event loop only; ends with the holder.
+ * stay reserved until they join, their move fails, or all gateways have reported without them. Event loop only; ends with the holder.
  */
 final class ExpectedMembers {
-
-    /** How long other gateways may need to find the next holder, or to report a move. */
-    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    /** How long new messages wait for earlier ones that a member may give back. */
-    private static final long ORDER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Host host;
     private final GroupDispatcher dispatcher;
@@ -102,7 +96,7 @@ final class ExpectedMembers {
         inherited = substitute;
         inheritedAt = clock.getAsLong();
         handover.moves().forEach((move, until) -> {
-            long nanos = move == Kept.NO_MOVE ? NOTICE_NANOS : TimeUnit.MILLISECONDS.toNanos(until - host.millis());
+            long nanos = TimeUnit.MILLISECONDS.toNanos(until - host.millis());
             expected.put(move, new Expected(substitute, inheritedAt + nanos));
         });
         checkOrder();
@@ -160,9 +154,9 @@ final class ExpectedMembers {
     /** To be called once per second. */
     void dropLate() {
         long now = clock.getAsLong();
-        early.values().removeIf(each -> now - each.since > NOTICE_NANOS);
+
         new TreeMap<>(expected).forEach((move, each) -> {
-            if (now - each.deadline >= 0) {
+            if (move != Kept.NO_MOVE && now - each.deadline >= 0) {
                 end(move);
             }
         });
@@ -172,15 +166,23 @@ final class ExpectedMembers {
     /** Suspends the dispatcher while earlier messages may come back. */
     void checkOrder() {
         boolean awaitsAnswers = inherited != null
-                && isRecent(inheritedAt)
                 && expected.containsKey(Kept.NO_MOVE)
                 && !dispatcher.heldBy(inherited).isEmpty();
-        boolean awaitsMove = !early.isEmpty() && early.values().stream().anyMatch(each -> isRecent(each.since));
-        dispatcher.setSuspended(finishing || awaitsAnswers || awaitsMove);
+
+        dispatcher.setSuspended(finishing || awaitsAnswers || !early.isEmpty());
     }
 
-    private boolean isRecent(long nanos) {
-        return clock.getAsLong() - nanos < ORDER_NANOS;
+    boolean awaitsReports() {
+        return expected.containsKey(Kept.NO_MOVE) || !early.isEmpty();
+    }
+
+    /** The other gateways have reported all members and moves that they had at this time of the clock. */
+    void reported(long nanos) {
+        early.values().removeIf(each -> nanos - each.since > 0);
+        if (nanos - inheritedAt > 0) {
+            end(Kept.NO_MOVE);
+        }
+        checkOrder();
     }
 
     /** The holder gives the group up, so members get nothing more from it. */

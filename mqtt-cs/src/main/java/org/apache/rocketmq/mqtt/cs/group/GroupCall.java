@@ -52,7 +52,16 @@ sealed interface GroupCall {
     record Answer(long member, @Nullable Reason reason, Entry entry) {}
 
     /** From the holder, to a member on the called gateway. Without entries, it confirms that the member is stopped. */
-    record Give(GroupName group, long member, List<Entry> entries) implements GroupCall {}
+    record Give(GroupName group, long member, List<Entry> entries) implements GroupCall {
+        /** Asks whether the holder knows all that the called gateway has to tell. No member has the number 0. */
+        static Give check(GroupName group) {
+            return new Give(group, 0, List.of());
+        }
+
+        boolean isCheck() {
+            return member == 0;
+        }
+    }
 
     /**
      * A message in the group's light queue, and in flight in the group's session.

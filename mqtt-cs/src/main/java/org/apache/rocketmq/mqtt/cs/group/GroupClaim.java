@@ -38,6 +38,9 @@ public interface GroupClaim {
      */
     void acquire(Consumer<@Nullable Acquired> onDone, Consumer<Throwable> onFailure);
 
+    /** After {@link #acquire}: false as soon as this gateway knows of a later claim, before the session is told. */
+    boolean isCurrent();
+
     /** Gives the claim up before its session has begun. */
     void cancel();
 

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Qos;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMember;
 import org.apache.rocketmq.mqtt.cs.deliver.GroupMessage;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupHolder implements GroupConnection, GroupSession.Listener, GroupDispatcher.Output {
 
-    /** How long a gateway that stops waits for the members on other gateways. */
+    /** How long a gateway that stops waits for acknowledgements. The next holder gets the messages without one. */
     private static final long FINISH_MILLIS = 2_000;
 
     private static final long FINISH_CHECK_MILLIS = 20;
@@ -39,8 +40,12 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     /** Until then the session finds its backlog, which must not count as new messages. */
     private static final int SETTLING_SECONDS = 3;
 
+    /** A gateway of an earlier release does not say that it still searches for the holder, so it gets this time. */
+    private static final long EARLIER_RELEASE_NANOS = TimeUnit.SECONDS.toNanos(4);
+
     private final GroupName name;
     private final GroupServices loop;
+    private final GroupPeers peers;
     private final EventExecutor executor;
     private final Consumer<Boolean> onUsedElsewhere;
     private final Runnable onLost;
@@ -62,6 +67,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     private @Nullable Future<?> timer;
     private boolean closed;
     private boolean willSend;
+    private boolean isAsking;
     private boolean usedElsewhere;
     private long finishedInSecond;
     private long seconds;
@@ -76,6 +82,7 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
         this.name = name;
         this.loop = loop;
+        this.peers = peers;
         this.executor = loop.executor();
         this.onUsedElsewhere = onUsedElsewhere;
         this.onLost = onLost;
@@ -109,7 +116,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
 
     private void eachSecond() {
         expected.dropLate();
-        changeRemote(remote::dropSilent);
+        changeRemote(remote::askSilent);
+        askForReports();
         dispatcher.checkMemory();
         rules.eachSecond();
         status = status.next(
@@ -122,6 +130,21 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
             status = status.withoutArrivals();
         }
         finishedInSecond = 0;
+    }
+
+    private void askForReports() {
+        if (isAsking || !expected.awaitsReports()) {
+            return;
+        }
+        isAsking = true;
+        long upTo = loop.nanoTime() - (loop.ports().nodes().allSupport(Feature.FLEETS) ? 0 : EARLIER_RELEASE_NANOS);
+        CompletionStage<Void> unused = peers.haveReported(name)
+                .thenAccept(haveAll -> run(() -> {
+                    isAsking = false;
+                    if (haveAll) {
+                        changeRemote(() -> expected.reported(upTo));
+                    }
+                }));
     }
 
     /** As it was within the last second. Safe for any thread. */
@@ -399,7 +422,8 @@ final class GroupHolder implements GroupConnection, GroupSession.Listener, Group
     }
 
     private void finish(CompletableFuture<Void> stored, Runnable then, long millisLeft) {
-        if (closed || millisLeft <= 0 || (stored.isDone() && !dispatcher.waitsForMembers())) {
+        boolean isStoring = !stored.isDone() && loop.ports().nodes().isLeaseSure();
+        if (closed || (!isStoring && (millisLeft <= 0 || !dispatcher.waitsForMembers()))) {
             then.run();
         } else {
             Future<?> unused = executor.schedule(

@@ -67,6 +67,25 @@ final class GroupPeers {
         return found;
     }
 
+    /** Whether no gateway that can be reached has members that still have to report to this holder. Never fails. */
+    CompletionStage<Boolean> haveReported(GroupName name) {
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+        for (Nodes.Node node : nodes.living()) {
+            if (!node.name().equals(nodes.self())) {
+                all = all.thenCombine(
+                        ask(node.name(), GroupCall.Give.check(name))
+                                .handle((answer, fault) -> answer != GroupAnswer.WAIT),
+                        Boolean::logicalAnd);
+            }
+        }
+        return all;
+    }
+
+    /** Completes when a gateway has handled the earlier requests for a group. Answers take another connection. */
+    CompletionStage<GroupAnswer> afterRequests(String node, GroupName name, GroupAnswer result) {
+        return ask(node, new GroupCall.Answers(name, List.of())).thenApply(handled -> result);
+    }
+
     /** Whether a message may be sent to a gateway now. Then {@link #arrived} must follow. */
     boolean maySend(String node, int bytes) {
         AtomicInteger all = onTheWay.computeIfAbsent(node, name -> new AtomicInteger());
@@ -89,6 +108,10 @@ final class GroupPeers {
 
     CompletionStage<QueueAnswer> ask(String node, GroupProtocol.RemoteRequest request) {
         return PortCall.invoke(() -> GroupProtocol.REQUESTS.ask(peers, node, request));
+    }
+
+    boolean hasLease(String node) {
+        return nodes.find(node).isPresent();
     }
 
     String self() {

@@ -219,7 +219,7 @@ abstract class GroupSession implements Outlet, SessionOwner {
 
     @Override
     public boolean isWritable() {
-        return writable && !ended;
+        return writable && !ended && ownership.isCurrent();
     }
 
     /** The group has no buffer, but the limit also applies to messages of QoS 2 that wait until they are recorded. */

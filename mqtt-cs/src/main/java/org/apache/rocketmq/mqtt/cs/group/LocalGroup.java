@@ -293,6 +293,20 @@ public final class LocalGroup implements SharedGroup {
                 loop.executor());
     }
 
+    /** Answers a {@link GroupCall.Give#check}, after the requests that the members have caused so far are sent. */
+    CompletionStage<GroupAnswer> report(String holder) {
+        return Stages.start(
+                () -> {
+                    if (connection instanceof RemoteGroup remote && remote.isHeldBy(holder)) {
+                        boolean isComplete = members.values().stream().noneMatch(Membership::isRejoining);
+                        return remote.flush().thenApply(sent -> isComplete ? GroupAnswer.YES : GroupAnswer.WAIT);
+                    }
+                    return CompletableFuture.completedStage(
+                            closed || members.isEmpty() ? GroupAnswer.NO : GroupAnswer.WAIT);
+                },
+                loop.executor());
+    }
+
     private GroupAnswer answerNow(String node, GroupCall call) {
         if (connection instanceof GroupHolder held) {
             return held.handle(node, call) ? GroupAnswer.YES : GroupAnswer.WAIT;

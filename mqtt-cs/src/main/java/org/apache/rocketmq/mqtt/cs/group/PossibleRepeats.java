@@ -1,61 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.group;
 
-import java.util.List;
-import org.apache.rocketmq.mqtt.common.internal.QueueDefinition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
-import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
-import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.jspecify.annotations.Nullable;
+import org.apache.rocketmq.mqtt.cs.PortCall;
+import org.apache.rocketmq.mqtt.cs.SessionOwner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The messages that a former holder of a named queue may have delivered without recording them. Immutable.
- *
- * @param before the ends of the logs when this session began; null if the last session recorded all
- * @param startMillis when this session began
- * @param overlapUntilMillis a holder that was cut off may deliver the messages that are stored until then; 0 if none was
+ * The messages that the last holder of a named queue may have delivered without recording them. It has given the queue up
+ * or lost its lease, so they are before any end of a log that a broker reports from now on. Event loop only.
  */
-record PossibleRepeats(@Nullable StartPoint before, long startMillis, long overlapUntilMillis) {
-    static final PossibleRepeats NONE = new PossibleRepeats(null, 0, 0);
+final class PossibleRepeats {
+    private static final Logger LOG = LoggerFactory.getLogger(PossibleRepeats.class);
 
-    /** The clock of a broker may be so far ahead. */
-    private static final long CLOCK_MARGIN_MILLIS = 10_000;
+    private final SessionOwner owner;
+    private final Supplier<CompletionStage<StartPoint>> logEnds;
+    private StartPoint ends;
+    private boolean isAsking;
 
-    /** A holder that is cut off stops before its lease ends. This is the default of nodeLeaseMs. */
-    private static final long LEASE_MILLIS = 10_000;
-
-    private static final String OVERLAP = QueueDefinition.IN_USE + "-until/";
-
-    /** @param isAlone whether no other gateway has a lease */
-    static PossibleRepeats after(SessionState stored, StartPoint now, long nowMillis, boolean isAlone) {
-        boolean isUnrecorded = stored.subscriptions().containsKey(QueueDefinition.IN_USE);
-        long earlier = marksIn(stored).stream()
-                .mapToLong(mark -> Long.parseLong(mark.value().substring(OVERLAP.length())))
-                .max()
-                .orElse(0);
-        long latest = isUnrecorded && !isAlone ? nowMillis + LEASE_MILLIS + CLOCK_MARGIN_MILLIS : 0;
-        return new PossibleRepeats(isUnrecorded ? now : null, nowMillis, Math.max(earlier, latest));
+    /** @param logEnds asks again, for the brokers that have not answered */
+    PossibleRepeats(StartPoint ends, SessionOwner owner, Supplier<CompletionStage<StartPoint>> logEnds) {
+        this.ends = ends;
+        this.owner = owner;
+        this.logEnds = logEnds;
     }
 
-    static List<TopicFilter> marksIn(SessionState stored) {
-        return stored.subscriptions().keySet().stream()
-                .filter(each -> each.value().startsWith(OVERLAP))
-                .toList();
+    StartPoint ends() {
+        return ends;
     }
 
-    /** The overlap is stored, because it can outlast this session. */
-    List<TopicFilter> marks() {
-        return overlapUntilMillis == 0 ? List.of() : List.of(new TopicFilter(OVERLAP + overlapUntilMillis));
-    }
-
-    boolean includes(Delivery.Queued source, long storedAtMillis) {
-        if (storedAtMillis < overlapUntilMillis) {
-            return true;
-        } else if (before == null) {
-            return false;
+    boolean includes(Delivery.Queued source) {
+        long end = ends.marks().getOrDefault(source.broker(), StartPoint.UNKNOWN);
+        if (end == StartPoint.UNKNOWN && !isAsking) {
+            isAsking = true;
+            PortCall.call(owner, logEnds, this::answered, this::failed);
         }
-        long end = before.marks().getOrDefault(source.broker(), StartPoint.UNKNOWN);
-        return end == StartPoint.UNKNOWN ? storedAtMillis <= startMillis + CLOCK_MARGIN_MILLIS : source.place() < end;
+        return source.place() < end;
+    }
+
+    private void answered(StartPoint now) {
+        isAsking = false;
+        Map<String, Long> earliest = new HashMap<>(ends.marks());
+        now.marks().forEach((broker, end) -> earliest.merge(broker, end, Math::min));
+        ends = new StartPoint(earliest);
+    }
+
+    private void failed(Throwable fault) {
+        isAsking = false;
+        LOG.debug("the ends of the logs are not known yet", fault);
     }
 }

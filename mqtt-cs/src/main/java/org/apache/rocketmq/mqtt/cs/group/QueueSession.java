@@ -22,7 +22,6 @@ import org.apache.rocketmq.mqtt.common.model.SessionState;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
@@ -42,6 +41,9 @@ final class QueueSession extends GroupSession {
 
     private static final Qos QOS = Qos.AT_LEAST_ONCE;
 
+    /** Earlier releases store it. */
+    private static final String OBSOLETE_MARK = QueueDefinition.IN_USE + "-until/";
+
     /** Completes when the messages that were in flight wait for members again. */
     final CompletableFuture<Void> resumed = new CompletableFuture<>();
 
@@ -53,7 +55,8 @@ final class QueueSession extends GroupSession {
     /** Null while the queue is not declared. */
     private @Nullable QueueContent content;
 
-    private PossibleRepeats repeats = PossibleRepeats.NONE;
+    /** Null if the last holder has recorded all that it delivered. */
+    private @Nullable PossibleRepeats repeats;
 
     QueueSession(GroupName name, GroupServices loop, GroupSession.Listener listener) {
         super(name, loop, listener, ClaimRequest.LONGEST);
@@ -86,10 +89,13 @@ final class QueueSession extends GroupSession {
     }
 
     private void findRepeats(SessionState stored, StartPoint now) {
-        Nodes nodes = loop.ports().nodes();
-        boolean isAlone = nodes.living().stream().allMatch(node -> node.name().equals(nodes.self()));
-        repeats = PossibleRepeats.after(stored, now, loop.host().millis(), isAlone);
-        replace(PossibleRepeats.marksIn(stored), repeats.marks(), now);
+        if (stored.subscriptions().containsKey(QueueDefinition.IN_USE)) {
+            repeats = new PossibleRepeats(
+                    now, this, () -> queues.currentPoint(loop.host().nanos()));
+        }
+        stored.subscriptions().keySet().stream()
+                .filter(each -> each.value().startsWith(OBSOLETE_MARK))
+                .forEach(this::remove);
     }
 
     private CompletionStage<Void> addRoute(TopicFilter filter) {
@@ -145,8 +151,8 @@ final class QueueSession extends GroupSession {
     @Override
     public void send(OutgoingMessage outgoing) {
         if (content != null && content.includes(outgoing)) {
-            boolean isRedelivered = outgoing.isRepeated()
-                    || repeats.includes((Delivery.Queued) outgoing.source(), outgoing.storedAtMillis());
+            boolean isRedelivered =
+                    outgoing.isRepeated() || (repeats != null && repeats.includes((Delivery.Queued) outgoing.source()));
             passToMembers(outgoing, content.expiryOf(outgoing), isRedelivered);
         } else {
             delivery().pubComp(outgoing.packetId());
@@ -277,8 +283,7 @@ final class QueueSession extends GroupSession {
 
     CompletionStage<Void> delete() {
         DeliveryReport.inflight(delivery()).forEach(unread -> delivery().pubComp(unread.packetId()));
-        repeats.marks().forEach(this::remove);
-        repeats = PossibleRepeats.NONE;
+        repeats = null;
         return store(null, StartPoint.EARLIEST);
     }
 
@@ -306,8 +311,8 @@ final class QueueSession extends GroupSession {
 
     @Override
     void stopReading() {
-        StartPoint until = repeats.before();
-        if (content != null && (until == null || hasPassed(until))) {
+
+        if (content != null && (repeats == null || hasPassed(repeats.ends()))) {
             writer().add(unsubscribed(QueueDefinition.IN_USE));
         }
         routed.forEach(loop.ports().routes()::remove);

@@ -90,7 +90,7 @@ final class RemoteGroup implements GroupConnection {
         }
     }
 
-    /** @param onLost called once if the other gateway does not answer, or does not hold the group any more */
+    /** @param onLost called once if the connection to the other gateway ends, or does not hold the group any more */
     RemoteGroup(GroupName name, String node, GroupServices loop, GroupPeers peers, Runnable onLost) {
         this.name = name;
         this.node = node;
@@ -207,7 +207,7 @@ final class RemoteGroup implements GroupConnection {
 
     /** The holder gives messages to a member here. Returns false for other requests, and for those of a former holder. */
     boolean handle(String caller, GroupCall call) {
-        if (!caller.equals(node)) {
+        if (!isHeldBy(caller)) {
             return false;
         } else if (call instanceof GroupCall.Give give) {
             find(give.member()).ifPresent(remote -> give(remote, give.entries()));
@@ -219,6 +219,15 @@ final class RemoteGroup implements GroupConnection {
             return false;
         }
         return true;
+    }
+
+    boolean isHeldBy(String gateway) {
+        return node.equals(gateway);
+    }
+
+    /** Completes when all that the members have said so far is sent. */
+    CompletionStage<Void> flush() {
+        return CompletableFuture.runAsync(this::sendAnswers, loop.executor());
     }
 
     private Optional<RemoteMember> find(long number) {

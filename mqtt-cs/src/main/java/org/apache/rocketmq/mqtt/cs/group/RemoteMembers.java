@@ -19,12 +19,12 @@ import org.apache.rocketmq.mqtt.cs.group.GroupCall.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members on other gateways of a group that this one holds. They leave if their gateway has not named them for {@value
- * #LONGEST_SILENCE_MILLIS} ms, or does not accept a message. Event loop only.
+ * The members on other gateways of a group that this one holds. They leave when their gateway says so, or the
+ * connection to it ends, at the latest with its lease. A silent gateway is asked. Event loop only.
  */
 final class RemoteMembers {
 
-    static final long LONGEST_SILENCE_MILLIS = 4 * RemoteGroup.SYNC_MILLIS;
+    private static final long ASK_AFTER_MILLIS = 2 * RemoteGroup.SYNC_MILLIS;
 
     private final GroupConnection group;
     private final GroupDispatcher dispatcher;
@@ -42,6 +42,7 @@ final class RemoteMembers {
         final long incarnation;
         final Map<Long, Member> members = new HashMap<>();
         long heardAt;
+        boolean isAsked;
 
         Gateway(long incarnation) {
             this.incarnation = incarnation;
@@ -242,11 +243,31 @@ final class RemoteMembers {
     }
 
     /** To be called once per second. */
-    void dropSilent() {
+    void askSilent() {
         long now = clock.getAsLong();
-        gateways.values().stream()
-                .filter(gateway -> TimeUnit.NANOSECONDS.toMillis(now - gateway.heardAt) > LONGEST_SILENCE_MILLIS)
-                .forEach(this::leave);
+        gateways.forEach((node, gateway) -> {
+            boolean isSilent = TimeUnit.NANOSECONDS.toMillis(now - gateway.heardAt) > ASK_AFTER_MILLIS;
+            if (isSilent && !peers.hasLease(node)) {
+                leave(gateway);
+            } else if (isSilent && !gateway.isAsked) {
+                ask(node, gateway);
+            }
+        });
         removeEmptyGateways();
+    }
+
+    private void ask(String node, Gateway gateway) {
+        gateway.isAsked = true;
+        long heardAt = gateway.heardAt;
+        CompletionStage<GroupAnswer> unused = peers.ask(node, GroupCall.Give.check(name))
+                .whenCompleteAsync(
+                        (answer, fault) -> {
+                            gateway.isAsked = false;
+                            if (answer != GroupAnswer.YES && gateway.heardAt == heardAt) {
+                                leave(gateway);
+                                removeEmptyGateways();
+                            }
+                        },
+                        executor);
     }
 }

@@ -103,7 +103,12 @@ public final class SharedGroups {
 
     private CompletionStage<GroupAnswer> answer(String node, GroupCall call) {
         Entry entry = groups.get(call.group());
-        return entry == null ? CompletableFuture.completedStage(GroupAnswer.NO) : entry.group.answer(node, call);
+        CompletionStage<GroupAnswer> none = CompletableFuture.completedStage(GroupAnswer.NO);
+        if (call instanceof GroupCall.Give give && give.isCheck()) {
+            return (entry == null ? none : entry.group.report(node))
+                    .thenCompose(answer -> peers.afterRequests(node, call.group(), answer));
+        }
+        return entry == null ? none : entry.group.answer(node, call);
     }
 
     private CompletionStage<QueueAnswer> answerRequest(String node, GroupProtocol.RemoteRequest request) {

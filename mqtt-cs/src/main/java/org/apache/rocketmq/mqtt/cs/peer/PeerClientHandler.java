@@ -3,10 +3,12 @@ package org.apache.rocketmq.mqtt.cs.peer;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,10 +31,16 @@ final class PeerClientHandler extends PeerHandler {
     /** Number of checks in the time after which a silent connection is closed. */
     private static final int CHECKS = 3;
 
+    /** A failure of these requests makes messages come again, so a gateway that is only slow must not cause one. */
+    private static final Set<Service> UNTIMED = EnumSet.of(Service.TAKEOVER, Service.GROUPS, Service.QUEUES);
+
     private final PeerLink link;
     private final AtomicInteger pendingBytes = new AtomicInteger();
     /** The unanswered requests by number, oldest first. */
     private final Map<Long, Call> calls = new LinkedHashMap<>();
+
+    /** The same for requests without a deadline. */
+    private final Map<Long, Call> untimedCalls = new LinkedHashMap<>();
 
     private final Payload nonce;
     private Phase phase = Phase.CHALLENGE;
@@ -106,13 +114,14 @@ final class PeerClientHandler extends PeerHandler {
             return;
         }
         long number = nextNumber++;
-        calls.put(number, call);
+        boolean isTimed = !UNTIMED.contains(service);
+        (isTimed ? calls : untimedCalls).put(number, call);
         context.send(channel, new PeerFrame.Request(service.number(), number, request))
                 .addListener(done -> {
                     call.isWritten = true;
                     release(call);
                 });
-        if (!expiryScheduled) {
+        if (isTimed && !expiryScheduled) {
             scheduleExpiry(call);
         }
     }
@@ -197,7 +206,8 @@ final class PeerClientHandler extends PeerHandler {
     }
 
     private void onAnswer(PeerFrame.Answer answer) {
-        Call call = calls.remove(answer.number());
+        Call timed = calls.remove(answer.number());
+        Call call = timed == null ? untimedCalls.remove(answer.number()) : timed;
         if (call == null) {
             return; // it has expired
         }
@@ -213,6 +223,8 @@ final class PeerClientHandler extends PeerHandler {
     @Override
     void end() {
         link.disconnected(this);
+        calls.putAll(untimedCalls);
+        untimedCalls.clear();
         List<Call> lost = List.copyOf(calls.values());
         calls.clear();
         lost.forEach(call -> fail(call, Failure.BROKEN, "connection lost"));

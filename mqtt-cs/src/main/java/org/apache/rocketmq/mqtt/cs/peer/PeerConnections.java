@@ -139,7 +139,8 @@ public final class PeerConnections implements Peers, AutoCloseable {
             }
         }
         links.values().removeIf(link -> {
-            boolean isOutdated = !link.address.equals(wanted.get(link.name));
+            // a gateway that has refused may have started again
+            boolean isOutdated = link.isRefused || !link.address.equals(wanted.get(link.name));
             if (isOutdated) {
                 link.close();
             }
@@ -195,6 +196,12 @@ public final class PeerConnections implements Peers, AutoCloseable {
     public boolean isLinked(String node) {
         PeerLink link = links.get(node);
         return link != null && link.isConnected();
+    }
+
+    @Override
+    public boolean hasStopped(String node) {
+        PeerLink link = links.get(node);
+        return link != null && link.isRefused;
     }
 
     /** Closes all connections; pending requests fail. Does nothing if they are closed already. */

@@ -4,6 +4,8 @@ package org.apache.rocketmq.mqtt.cs.peer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ConnectTimeoutException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,9 @@ final class PeerLink {
     private final Bootstrap bootstrap;
     private final Consumer<String> onConnected;
     private volatile @Nullable PeerClientHandler connection;
+    /** Whether the last attempt found no listener. */
+    volatile boolean isRefused;
+
     private @Nullable Channel channel;
     private long pauseMillis = MIN_PAUSE_MILLIS;
     private boolean closed;
@@ -95,6 +100,7 @@ final class PeerLink {
         ChannelFuture connecting = bootstrap.connect(to);
         channel = connecting.channel();
         connecting.addListener(done -> {
+            isRefused = done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException);
             if (!done.isSuccess()) {
                 failed(String.valueOf(done.cause()));
             }

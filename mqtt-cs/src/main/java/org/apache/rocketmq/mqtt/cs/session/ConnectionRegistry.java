@@ -128,7 +128,7 @@ public final class ConnectionRegistry {
     /**
      * Registers a connection and disconnects the client's older one.
      *
-     * @param closedElsewhere completes when the client's connection to another node is closed, or after a timeout
+     * @param closedElsewhere completes when the client's connection to another node is closed
      * @return null if the client has a newer connection, here or elsewhere
      */
     @Nullable
@@ -165,8 +165,10 @@ public final class ConnectionRegistry {
             CompletionStage<Void> unused =
                     slot.permit.settled().whenComplete((done, fault) -> unsettled.remove(client, slot.permit));
         }
-        slots.remove(client, slot);
-        slot.othersClosed.whenComplete((done, fault) -> slot.closed.complete(null));
+        slot.othersClosed.whenComplete((done, fault) -> { // until then, a later connection must find it
+            slots.remove(client, slot);
+            slot.closed.complete(null);
+        });
     }
 
     /** This node has lost its lease, and all its claims with it. */

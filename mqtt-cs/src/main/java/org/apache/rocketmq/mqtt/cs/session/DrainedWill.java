@@ -6,7 +6,9 @@ import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +24,7 @@ final class DrainedWill {
     /** A gateway must also stop while the metadata does not answer. */
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
 
     /** Completes when the metadata knows the delay, or never will. Never fails. */
     final CompletionStage<Void> stored;
@@ -42,12 +44,12 @@ final class DrainedWill {
         if (delay.isZero() || !(node.ports().sessions() instanceof DrainedWills store)) {
             return null;
         }
-        DrainedWill will =
-                new DrainedWill(Retry.untilDone(loop, LONGEST_PAUSE, failures -> store.delayWill(claim, delay))
-                        .exceptionally(fault -> {
-                            LOG.warn("client={} its will is not delayed", claim.client(), fault);
-                            return null;
-                        }));
+        DrainedWill will = new DrainedWill(Retry.on(loop, PAUSES)
+                .run(failures -> store.delayWill(claim, delay))
+                .exceptionally(fault -> {
+                    LOG.warn("client={} its will is not delayed", claim.client(), fault);
+                    return null;
+                }));
         Future<?> timer = loop.schedule(() -> will.stopWaiting(close), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
         CompletionStage<Void> unused = will.stored.thenRunAsync(
                 () -> {

@@ -39,6 +39,11 @@ final class GroupOwnership implements GroupClaim {
     }
 
     @Override
+    public boolean isCurrent() {
+        return !ownership.slot().permit.hasEnded();
+    }
+
+    @Override
     public void cancel() {
         ownership.cancel();
     }

@@ -14,7 +14,7 @@ import org.apache.rocketmq.mqtt.common.runtime.PauseDetector;
 final class PublishPermit {
 
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
-    private boolean ended;
+    private volatile boolean ended;
     private int storing;
 
     /** An attempt that has permission as long as the permit has not ended. */
@@ -90,7 +90,7 @@ final class PublishPermit {
         }
     }
 
-    synchronized boolean hasEnded() {
+    boolean hasEnded() {
         return ended;
     }
 

@@ -2,10 +2,11 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.port.Meters;
@@ -40,10 +41,8 @@ final class ReceiptWrites implements ReceiptReporter.Sink {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(
                         "receipt of " + client,
-                        () -> Retry.untilDone(
-                                loop,
-                                Duration.ofSeconds(1),
-                                failures -> node.devices().receipts().report(client, message, outcome)))
+                        () -> Retry.on(loop, new Backoff(200, 1_000))
+                                .run(failures -> node.devices().receipts().report(client, message, outcome)))
                 .whenComplete((done, fault) -> {
                     unfinished.decrementAndGet();
                     givenUp.add(fault == null ? 0 : 1);

@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,7 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.AccessChanges;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.LoginCheck.Standing;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
 import org.apache.rocketmq.mqtt.cs.EndRequest;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class Rechecks implements AccessChanges {
 
     private static final Logger LOG = LoggerFactory.getLogger(Rechecks.class);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
     private static final int LOOKUPS_AT_ONCE = 256;
 
     private final ConnectionRegistry registry;
@@ -77,16 +78,15 @@ public final class Rechecks implements AccessChanges {
     }
 
     private CompletionStage<Void> ifRevoked(Person person, EventExecutor loop, Runnable end) {
-        return Retry.untilDone(loop, LONGEST_PAUSE, failures -> checks.standingOf(person))
-                .handle((standing, fault) -> {
-                    if (fault != null) {
-                        LOG.warn("client={} must log in again: its user cannot be checked", person.client(), fault);
-                    }
-                    if (standing != Standing.VALID) {
-                        end.run();
-                    }
-                    return null;
-                });
+        return Retry.on(loop, PAUSES).run(failures -> checks.standingOf(person)).handle((standing, fault) -> {
+            if (fault != null) {
+                LOG.warn("client={} must log in again: its user cannot be checked", person.client(), fault);
+            }
+            if (standing != Standing.VALID) {
+                end.run();
+            }
+            return null;
+        });
     }
 
     private CompletionStage<?> checkRules(Stream<Surveyed> sessions) {

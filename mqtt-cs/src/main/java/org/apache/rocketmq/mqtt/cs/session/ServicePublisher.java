@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.util.concurrent.Future;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.Message;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.Authorizer.Person;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * messages wait here while the store is unavailable, and {@link PendingRequests} stops the client. Event loop only.
  */
 final class ServicePublisher {
-    private static final long PAUSE_MILLIS = 500;
+    private static final Backoff PAUSES = new Backoff(500, 500);
 
     private final NodeServices node;
     private final Person author;
@@ -39,7 +39,9 @@ final class ServicePublisher {
 
     private long published;
     private int storing;
-    private boolean isPausing;
+
+    /** Why messages wait; null if none does, or their repetition is scheduled. */
+    private @Nullable Throwable failure;
 
     record Publication(Message message, boolean isConfirmed, Runnable onStored, Consumer<Throwable> onFailure) {}
 
@@ -91,15 +93,28 @@ final class ServicePublisher {
             publication.onStored.run();
         } else if (mustRepeat(publication, fault)) {
             waiting.put(number, publication);
+            failure = fault;
         } else {
-            requests.answered(publication.message.weight());
-            node.meters().notStored(publication.message, fault);
-            publication.onFailure.accept(fault);
+            fail(publication, fault);
         }
-        if (storing == 0 && !waiting.isEmpty() && !isPausing) {
-            isPausing = true;
-            Future<?> unused = owner.executor()
-                    .schedule(() -> PortCall.run(this::repeat, owner), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        if (storing == 0 && failure != null) {
+            Throwable cause = failure;
+            failure = null;
+            Retry.on(owner.executor(), PAUSES)
+                    .after(cause, 0, () -> PortCall.run(this::repeat, owner), () -> abandon(cause));
+        }
+    }
+
+    private void fail(Publication publication, Throwable fault) {
+        requests.answered(publication.message.weight());
+        node.meters().notStored(publication.message, fault);
+        publication.onFailure.accept(fault);
+    }
+
+    /** The event loop has stopped. */
+    private void abandon(Throwable fault) {
+        while (!waiting.isEmpty()) {
+            fail(waiting.pollFirstEntry().getValue(), fault);
         }
     }
 
@@ -111,7 +126,7 @@ final class ServicePublisher {
 
     /** Stops at a message that fails at once. */
     private void repeat() {
-        isPausing = false;
+
         long last = -1;
         while (!waiting.isEmpty() && waiting.firstKey() > last) {
             Map.Entry<Long, Publication> next = waiting.pollFirstEntry();

@@ -2,14 +2,15 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.QueueName;
@@ -33,7 +34,7 @@ import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
  */
 record SessionEditor(NodeServices node, EventExecutor loop) {
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
     private static final int ATTEMPTS = 3;
 
     record Target(Map<QueueName, StartPoint> positions, boolean mayGoBack) {
@@ -170,7 +171,7 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
         Claim claim = claimed.claim();
         Takeovers takeovers = node.takeovers();
         CompletionStage<List<SessionChange>> inherited =
-                takeovers.inherited(claimed, takeovers.disconnectElsewhere(claimed, loop), loop);
+                takeovers.inherited(claimed, takeovers.disconnectElsewhere(claimed, loop));
         CompletionStage<Void> unused = node.registry().disconnectOlder(claim, "");
         if (claimed.overtaken() != null) {
             node.wills().publishDue(claimed.overtaken(), loop);
@@ -180,10 +181,10 @@ record SessionEditor(NodeServices node, EventExecutor loop) {
                         "claim of " + claim.client(),
                         () -> inherited.thenApply(last).thenCompose(changes -> {
                             unwritten().closed(claim, changes);
-                            return Retry.untilDone(
-                                    loop, LONGEST_PAUSE, failures -> sessions().release(claim, changes));
+                            return Retry.on(loop, PAUSES)
+                                    .run(failures -> sessions().release(claim, changes));
                         }))
-                .whenComplete((done, fault) -> unwritten().ended(claim, loop));
+                .whenComplete((done, fault) -> unwritten().ended(claim));
     }
 
     private UnwrittenChanges unwritten() {

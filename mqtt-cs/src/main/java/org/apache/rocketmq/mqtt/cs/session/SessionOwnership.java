@@ -2,7 +2,6 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +9,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Answer;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Granted;
 import org.apache.rocketmq.mqtt.common.internal.OwnedSessions.Occupied;
 import org.apache.rocketmq.mqtt.common.internal.RetainedPosition;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.SessionParking;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -33,7 +33,6 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.SessionOwner;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -45,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionOwnership {
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final long OCCUPIED_PAUSE_MILLIS = 250;
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
+    private static final Backoff OCCUPIED_PAUSES = new Backoff(250, 250);
     private static final CompletionStage<List<SessionChange>> NO_CHANGES = CompletableFuture.completedStage(List.of());
 
     private static final SessionChange SESSION_ENDS = new SessionChange.ExpiresAfter(0);
@@ -167,17 +166,13 @@ public final class SessionOwnership {
                         login.onForeign.run();
                     }
                 },
-                fault -> {
-                    if (GatewayException.of(fault).category()
-                            == GatewayException.Category.RETRY) { // until the other claim or its lease ends
-                        Future<?> unused = loop.schedule(
+                // until the other claim or its lease ends
+                fault -> Retry.on(loop, OCCUPIED_PAUSES)
+                        .after(
+                                fault,
+                                0,
                                 () -> PortCall.run(() -> acquire(login, OwnedSessions.NO_EPOCH, cleanStart), owner),
-                                OCCUPIED_PAUSE_MILLIS,
-                                TimeUnit.MILLISECONDS);
-                    } else {
-                        failed(fault, login.onFailure);
-                    }
-                });
+                                () -> failed(fault, login.onFailure)));
     }
 
     private ClaimRequest request(boolean isFresh) {
@@ -258,20 +253,19 @@ public final class SessionOwnership {
         }
         answered.complete(null);
         CompletionStage<LastChanges> elsewhere = node.takeovers().disconnectElsewhere(claimed, loop);
-        inherited = node.takeovers().inherited(claimed, elsewhere, loop);
-        if (ended) { // the client has connected again all the same, which ends its older connection
-            CompletionStage<Void> closedHere = node.registry().disconnectOlder(claimed.claim(), "");
-            publishWillOfLastConnection(claimed, closedHere.thenCompose(closed -> elsewhere));
-            releaseUnused(claimed.claim());
-            return;
-        }
+        inherited = node.takeovers().inherited(claimed, elsewhere);
+        // even if this connection has ended, it ends the older ones, and later ones must wait for them
         ConnectionSlot registered = node.registry().register(claimed.claim(), owner, elsewhere.thenAccept(last -> {}));
-        if (registered == null) {
-            publishWillOfLastConnection(claimed, elsewhere);
-            onDone.accept(null);
+        slot = registered;
+        if (ended || registered == null) {
+            publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));
+            if (ended) {
+                releaseUnused(claimed.claim());
+            } else {
+                onDone.accept(null);
+            }
             return;
         }
-        slot = registered;
         CompletionStage<List<SessionChange>> changes = inherited;
         PortCall.call(
                 owner,
@@ -349,23 +343,28 @@ public final class SessionOwnership {
             return;
         }
         ended = true;
-        Claim held = claim;
-        ConnectionSlot registered = slot;
-        if (registered != null) {
-            registered.permit.end();
-            node.registry().remove(registered);
-        }
-        if (held != null) {
-            releaseUnused(held);
+        if (claim != null) {
+            releaseUnused(claim);
         }
     }
 
-    /** A claim without a session passes the changes of the claim before it on. */
+    private CompletionStage<Void> othersClosed() {
+        return slot == null ? CompletableFuture.completedStage(null) : slot.othersClosed;
+    }
+
+    /** A claim without a session lasts until the claim before it has ended, and passes its changes on. */
     private void releaseUnused(Claim held) {
+        if (will != null) { // the next claim may come first
+            node.wills().discard(held, loop);
+        }
+        if (slot != null) {
+            slot.permit.end();
+            node.registry().remove(slot);
+        }
         endClaim(
                 "claim of " + client,
                 held,
-                () -> inherited.thenCompose(last -> {
+                () -> othersClosed().thenCompose(closed -> inherited).thenCompose(last -> {
                     unwritten.closed(held, last);
                     return moved == null ? release(held, last) : endWithWill(held, last);
                 }));
@@ -438,7 +437,7 @@ public final class SessionOwnership {
             if (mayLackLease && !progress.isEmpty()) {
                 endClaim("changes of " + client, held, () -> release(held, progress));
             } else {
-                unwritten.ended(held, loop);
+                unwritten.ended(held);
             }
             return;
         }
@@ -472,14 +471,14 @@ public final class SessionOwnership {
     /** If it succeeds, {@link #leave} or {@link #endParked} must follow. */
     CompletionStage<Void> park(List<SessionChange> last, Payload seal, Duration patience) {
         Claim held = slot().claim();
-        return Retry.untilDone(loop, LONGEST_PAUSE, failures -> parking().park(held, last, seal, patience));
+        return Retry.on(loop, PAUSES).run(failures -> parking().park(held, last, seal, patience));
     }
 
     /** Gives a parked client up, instead of {@link #end}. */
     void leave() {
         ended = true;
         unwritten.closed(slot().claim(), List.of());
-        unwritten.ended(slot().claim(), loop);
+        unwritten.ended(slot().claim());
         node.registry().remove(slot());
     }
 
@@ -488,10 +487,8 @@ public final class SessionOwnership {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(
                         "parked claim of " + client,
-                        () -> Retry.untilDone(
-                                        loop,
-                                        LONGEST_PAUSE,
-                                        failures -> parking().unpark(slot().claim(), seal))
+                        () -> Retry.on(loop, PAUSES)
+                                .run(failures -> parking().unpark(slot().claim(), seal))
                                 .thenCompose(again -> reason.discardsWill()
                                         ? release(again.claim(), List.of())
                                         : endWithWill(again.claim(), List.of())));
@@ -507,7 +504,7 @@ public final class SessionOwnership {
     private void endClaim(String what, Claim held, Supplier<CompletionStage<Void>> write) {
         CompletionStage<Void> unused = node.pendingWrites()
                 .add(what, () -> node.store().afterAdmissions(client, loop, write))
-                .whenComplete((done, fault) -> unwritten.ended(held, loop));
+                .whenComplete((done, fault) -> unwritten.ended(held));
     }
 
     private CompletionStage<Void> release(Claim held, List<SessionChange> last) {
@@ -517,7 +514,7 @@ public final class SessionOwnership {
     /** If the store refuses the changes, the claim must end without them. */
     private <T> CompletionStage<T> untilDone(
             List<SessionChange> last, Function<List<SessionChange>, CompletionStage<T>> call) {
-        CompletionStage<T> done = Retry.untilDone(loop, LONGEST_PAUSE, failures -> call.apply(last));
+        CompletionStage<T> done = Retry.on(loop, PAUSES).run(failures -> call.apply(last));
         return last.isEmpty() ? done : done.exceptionallyCompose(fault -> untilDone(List.of(), call));
     }
 }

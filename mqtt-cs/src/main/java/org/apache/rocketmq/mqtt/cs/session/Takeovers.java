@@ -2,16 +2,16 @@
 package org.apache.rocketmq.mqtt.cs.session;
 
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -25,7 +25,6 @@ import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
-import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.PortCall;
 import org.apache.rocketmq.mqtt.cs.Ports;
 import org.apache.rocketmq.mqtt.cs.session.ConnectionRegistry.ConnectionSlot;
@@ -35,22 +34,24 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Closes the old connection of a client that has moved from another node to this one [MQTT-3.1.4-2]. This node has the
- * client's claim, so the other node can write nothing more. It is asked to close the connection, and the client is
- * accepted when it answers, or after a timeout. The request is repeated until the node answers or dies. A node also
- * closes a connection when the metadata reports the client at another node.
+ * client's claim, so the other node can write nothing more. It is asked to close the connection until it answers or dies.
+ * The client is accepted after the answer. If the node cannot be reached, it is enough that its process or its lease has
+ * ended, or that the metadata has told it of the claim, which closes the connection too.
  *
  * <p>The new connection also gets the changes of the session that the old one has not written, from this node or with
  * the answer of the other. Safe for any thread.
  */
 public final class Takeovers implements RouteListener {
 
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Backoff PAUSES = new Backoff(200, 1_000);
 
-    /** Further requests are not repeated. */
+    /** Further requests are not repeated after their client is accepted. */
     private static final int MAX_REPEATED = 10_000;
 
     /** Fits into a frame between gateways. */
     private static final int MAX_ANSWER_BYTES = 1_000_000;
+
+    private static final long MAX_KEPT_BYTES = 32 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
@@ -59,25 +60,27 @@ public final class Takeovers implements RouteListener {
     private final Nodes nodes;
     private final ConnectionRegistry registry;
     private final WillPublisher wills;
-    private final Duration timeout;
+    private final ClaimBarrier barrier;
     private final Counter requested;
     private final Counter unanswered;
     private final Counter dropped;
     private final Counter changesLost;
     private final AtomicInteger pending = new AtomicInteger();
 
-    Takeovers(Ports ports, ConnectionRegistry registry, WillPublisher wills, ConnectSettings settings) {
+    Takeovers(Ports ports, ConnectionRegistry registry, WillPublisher wills) {
         this.peers = ports.peers();
         this.nodes = ports.nodes();
         this.registry = registry;
         this.wills = wills;
-        this.timeout = settings.takeoverTimeout();
+        this.barrier =
+                ports.sessions() instanceof ClaimBarrier store ? store : () -> CompletableFuture.completedStage(null);
         Meters meters = ports.meters();
         this.requested = meters.counter("mqtt_takeovers");
         this.unanswered = meters.counter("mqtt_takeovers_unanswered");
         this.dropped = meters.discard("takeover_forgotten");
         this.changesLost = meters.discard("takeover_changes");
-        this.unwritten = new UnwrittenChanges(settings.connectTimeout());
+        this.unwritten = new UnwrittenChanges(
+                Math.min(MAX_KEPT_BYTES, Runtime.getRuntime().maxMemory() / 32));
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
     }
 
@@ -121,7 +124,7 @@ public final class Takeovers implements RouteListener {
      * Asks the client's previous node to close the connection there.
      *
      * @param loop event loop of the new connection
-     * @return completes when the connection is closed, or the node does not answer; never fails
+     * @return completes when the connection is closed, or the node has no right to it; never fails
      */
     CompletionStage<LastChanges> disconnectElsewhere(Claimed claimed, EventExecutor loop) {
         String node = claimed.previousNode();
@@ -133,23 +136,33 @@ public final class Takeovers implements RouteListener {
         Optional<Node> asked = nodes.find(node);
         boolean mayRepeat = pending.incrementAndGet() <= MAX_REPEATED;
         CompletableFuture<LastChanges> done = new CompletableFuture<>();
-        CompletionStage<Payload> unused = Retry.untilDone(loop, LONGEST_PAUSE, failures -> {
-                    if (failures > 0 && (asked.isEmpty() || !nodes.find(node).equals(asked))) {
-                        return CompletableFuture.completedStage(Payload.EMPTY); // the node has died
-                    }
-                    if (failures > 0 && !mayRepeat) {
+        Retry retry = Retry.on(loop, PAUSES)
+                .asLongAs(() -> asked.isPresent() && nodes.find(node).equals(asked));
+        CompletionStage<Payload> unused = retry.run(failures -> {
+                    if (done.isDone() && !mayRepeat) {
                         dropped.increment();
                         return CompletableFuture.completedStage(Payload.EMPTY);
                     }
                     return PortCall.invoke(() -> peers.ask(node, Service.TAKEOVER, encode(claim)))
-                            .whenComplete((answer, fault) -> complete(done, answer));
+                            .whenComplete((answer, fault) -> {
+                                if (fault != null && peers.hasStopped(node)) {
+                                    complete(done, null);
+                                } else if (fault != null && failures == 0) {
+                                    completeWhenTold(done, retry);
+                                }
+                            });
                 })
-                .whenComplete((closed, fault) -> pending.decrementAndGet());
-        if (!done.isDone()) {
-            Future<?> unusedTimer =
-                    loop.schedule(() -> complete(done, null), timeout.toMillis(), TimeUnit.MILLISECONDS);
-        }
+                .whenComplete((answer, fault) -> {
+                    pending.decrementAndGet();
+                    complete(done, answer);
+                });
         return done;
+    }
+
+    private void completeWhenTold(CompletableFuture<LastChanges> done, Retry retry) {
+        CompletionStage<Void> unused = retry.asLongAs(() -> !done.isDone())
+                .run(failures -> barrier.claimsKnownToAll())
+                .thenRun(() -> complete(done, null));
     }
 
     private void complete(CompletableFuture<LastChanges> done, @Nullable Payload answer) {
@@ -173,31 +186,15 @@ public final class Takeovers implements RouteListener {
      * connection is registered. The caller must close an older connection on this node.
      *
      * @param elsewhere result of {@link #disconnectElsewhere}
-     * @return completes on any thread, without changes after a timeout; never fails
+     * @return completes on any thread; never fails
      */
-    CompletionStage<List<SessionChange>> inherited(
-            Claimed claimed, CompletionStage<LastChanges> elsewhere, EventExecutor loop) {
+    CompletionStage<List<SessionChange>> inherited(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
         long fenced = fencedEpoch(claimed);
         if (!claimed.isPresent() || fenced == 0) {
             return CompletableFuture.completedStage(List.of());
         }
-        if (claimed.previousNode() != null) {
-            return elsewhere.thenApply(last -> last.of(fenced));
-        }
-        CompletableFuture<List<SessionChange>> done = new CompletableFuture<>();
-        CompletionStage<Void> unused =
-                unwritten.before(claimed.claim()).thenAccept(last -> done.complete(last.of(fenced)));
-        if (!done.isDone()) {
-            Future<?> unusedTimer = loop.schedule(
-                    () -> {
-                        if (done.complete(List.of())) {
-                            changesLost.increment();
-                        }
-                    },
-                    timeout.toMillis(),
-                    TimeUnit.MILLISECONDS);
-        }
-        return done;
+        return (claimed.previousNode() == null ? unwritten.before(claimed.claim()) : elsewhere)
+                .thenApply(last -> last.of(fenced));
     }
 
     /** If the store of a plug-in does not tell, only a connection that is still open here can have changes. */

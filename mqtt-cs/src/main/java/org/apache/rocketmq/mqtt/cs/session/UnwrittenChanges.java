@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
@@ -21,18 +19,16 @@ import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 
 /**
  * The last changes of the stored sessions of this node, for the claim that follows. That claim can reach the metadata
- * before the end of the old one, which then has no effect and does not say so. Therefore the changes stay for a while
- * after the end. Beyond a limit the oldest go first, which a client that has returned at once no longer needs. Safe for
+ * before the end of the old one, which then has no effect and does not say so. Therefore the changes stay after the end,
+ * until newer ones need the memory. Safe for
  * any thread.
  */
 final class UnwrittenChanges {
 
-    private static final long MAX_KEPT_BYTES = 32 << 20;
     private static final int BYTES_PER_CLAIM = 400;
     private static final int BYTES_PER_CHANGE = 80;
     private static final int BYTES_PER_LOG_POSITION = 24;
 
-    private final Duration keptFor;
     private final ConcurrentNavigableMap<Claim, CompletableFuture<List<SessionChange>>> byClaim =
             new ConcurrentSkipListMap<>(
                     Comparator.comparing((Claim claim) -> claim.client().value())
@@ -42,16 +38,15 @@ final class UnwrittenChanges {
     private final Map<ClientId, CompletableFuture<Void>> requested = new ConcurrentHashMap<>();
 
     /** Claims that have ended, the oldest first. */
-    private final ConcurrentNavigableMap<Long, Kept> kept = new ConcurrentSkipListMap<>();
+    private final Queue<Kept> kept = new ConcurrentLinkedQueue<>();
 
-    private final AtomicLong lastNumber = new AtomicLong();
+    private final long maxBytes;
     private final AtomicLong keptBytes = new AtomicLong();
 
     private record Kept(Claim claim, long bytes) {}
 
-    /** @param keptFor the longest time from a claim to its question */
-    UnwrittenChanges(Duration keptFor) {
-        this.keptFor = keptFor;
+    UnwrittenChanges(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** A claim is requested. The caller completes the result after {@link #claimed}, or after a failure. */
@@ -79,23 +74,23 @@ final class UnwrittenChanges {
     }
 
     /** The claim has ended in the metadata, with its changes or through a later claim. */
-    void ended(Claim claim, EventExecutor loop) {
+    void ended(Claim claim) {
+        closed(claim, List.of()); // if it has failed before that, the next claim must not wait forever
         CompletableFuture<List<SessionChange>> last = byClaim.get(claim);
         List<SessionChange> changes = last == null ? List.of() : last.getNow(List.of());
-        if (changes.isEmpty() || loop.isShuttingDown()) {
+        if (changes.isEmpty()) {
             byClaim.remove(claim);
             return;
         }
         long bytes = BYTES_PER_CLAIM
                 + changes.stream().mapToLong(UnwrittenChanges::bytesOf).sum();
-        long number = lastNumber.incrementAndGet();
-        kept.put(number, new Kept(claim, bytes));
+        kept.add(new Kept(claim, bytes));
         keptBytes.addAndGet(bytes);
-        Map.Entry<Long, Kept> oldest;
-        while (keptBytes.get() > MAX_KEPT_BYTES && (oldest = kept.firstEntry()) != null) {
-            forget(oldest.getKey());
+        Kept oldest;
+        while (keptBytes.get() > maxBytes && (oldest = kept.poll()) != null) {
+            byClaim.remove(oldest.claim);
+            keptBytes.addAndGet(-oldest.bytes);
         }
-        Future<?> unused = loop.schedule(() -> forget(number), keptFor.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static long bytesOf(SessionChange change) {
@@ -106,14 +101,6 @@ final class UnwrittenChanges {
         return change instanceof SessionChange.Sent sent && sent.delivery().source() instanceof Delivery.Held held
                 ? BYTES_PER_CHANGE + held.message().weight()
                 : BYTES_PER_CHANGE;
-    }
-
-    private void forget(long number) {
-        Kept old = kept.remove(number);
-        if (old != null) {
-            byClaim.remove(old.claim);
-            keptBytes.addAndGet(-old.bytes);
-        }
     }
 
     /**

@@ -12,10 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
+import org.apache.rocketmq.mqtt.common.internal.Retry;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -44,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class WillPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+    private static final Backoff PAUSES = new Backoff(200, 10_000);
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
     private final Host host;
@@ -155,8 +157,7 @@ public final class WillPublisher {
                         () -> PortCall.invoke(storing)
                                 .whenComplete((nothing, fault) -> stored.complete(null))
                                 // otherwise it would be published again after the death of this node
-                                .thenCompose(nothing ->
-                                        Retry.untilDone(loop, LONGEST_PAUSE, failures -> due.published(will))))
+                                .thenCompose(nothing -> Retry.on(loop, PAUSES).run(failures -> due.published(will))))
                 .whenComplete((nothing, fault) -> {
                     publishing.remove(will.claim(), done);
                     if (fault == null) {
@@ -206,14 +207,12 @@ public final class WillPublisher {
         }
         Message message = will.will().message(will.claim().client(), host.millis());
         Origin origin = new Origin.OfWill(will.claim());
-        return Retry.untilDone(
-                        loop,
-                        LONGEST_PAUSE,
-                        failures -> isAllowed(will.author(), message)
-                                .thenCompose(isAllowed -> isAllowed
-                                        ? store.store(message, origin, attempts.apply(failures), null, will.author())
-                                        : CompletableFuture.<Void>completedStage(null))
-                                .exceptionallyCompose(WillPublisher::retryIfUnwanted))
+        return Retry.on(loop, PAUSES)
+                .run(failures -> isAllowed(will.author(), message)
+                        .thenCompose(isAllowed -> isAllowed
+                                ? store.store(message, origin, attempts.apply(failures), null, will.author())
+                                : CompletableFuture.<Void>completedStage(null))
+                        .exceptionallyCompose(WillPublisher::retryIfUnwanted))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget.Use;
@@ -434,5 +435,23 @@ final class GroupDispatcherTest {
         assertThat(after.payloads()).containsExactly("a1", "a2");
         assertThat(dispatcher.heldBy(after)).hasSize(3);
         assertThat(expected.exist()).isFalse();
+    }
+
+    @Test
+    void waitsForAnUnknownMoveUntilTheGatewaysHaveReported() {
+        GroupDispatcher dispatcher = dispatcher(Distribution.FREE_WINDOW);
+        AtomicLong clock = new AtomicLong(10);
+        ExpectedMembers expected = new ExpectedMembers(Host.system(), dispatcher, clock::get);
+        Member member = join(dispatcher, "member", 2);
+        expected.keeps(member, new SharedGroup.Kept(7, List.of(), List.of()));
+        dispatch(dispatcher, "a");
+
+        clock.addAndGet(Duration.ofMinutes(1).toNanos());
+        expected.dropLate();
+        expected.reported(9);
+        assertThat(dispatcher.heldBy(member)).isEmpty();
+
+        expected.reported(11);
+        assertThat(dispatcher.heldBy(member)).hasSize(1);
     }
 }

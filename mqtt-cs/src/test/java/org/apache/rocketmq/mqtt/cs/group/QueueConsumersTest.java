@@ -88,13 +88,17 @@ final class QueueConsumersTest extends QueueTestBase {
     }
 
     @Test
-    void messagesOfASilentGatewayGoToAnother() {
+    void messagesOfASilentGatewayGoToAnotherWhenItsLeaseEnds() {
         consumer(there, 2);
         store("a", "1", "2");
         User other = consumer(third, 2);
 
         running.remove(there);
         passMillis(6_000);
+        assertThat(other.received()).isEmpty();
+
+        fakes.cluster.kill("there");
+        passMillis(1_000);
         running.add(there);
 
         assertThat(other.drain()).containsExactly("1 again", "2 again");

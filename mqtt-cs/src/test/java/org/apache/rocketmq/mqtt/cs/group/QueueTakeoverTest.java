@@ -109,21 +109,25 @@ final class QueueTakeoverTest extends QueueTestBase {
     }
 
     @Test
-    void laterHoldersMarkWhatACutOffHolderStillDelivers() {
+    void nextHolderWaitsForACutOffHolderAndMarksWhatThatHasDelivered() {
         declare(DURABLE);
         User cutOff = consumer(here, 5);
-        fakes.cluster.cut("here", "there");
-        fakes.cluster.cut("here", "third");
         User second = consumer(there, 5);
+        fakes.metadata.claimedElsewhere(SESSION, "here");
+        fakes.claimBarriers.shut();
+        fakes.cluster.cut("here", "there");
+        passMillis(30_000);
         store("a", "1");
-        assertThat(second.drain()).containsExactly("1 again");
-        second.close();
-        User next = consumer(third, 5);
+        assertThat(cutOff.received()).containsExactly("1");
+        assertThat(second.received()).isEmpty();
 
+        fakes.member.leaseIsSure(false);
+        fakes.claimBarriers.open();
+        run();
         store("a", "2");
 
-        assertThat(cutOff.received()).containsExactly("1", "2");
-        assertThat(next.drain()).containsExactly("2 again");
+        assertThat(cutOff.received()).isEmpty();
+        assertThat(second.drain()).containsExactly("1 again", "2");
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.apache.rocketmq.mqtt.cs.Bytes.subscribe;
 import static org.apache.rocketmq.mqtt.cs.Bytes.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -185,5 +186,24 @@ final class RemoteMembersTest {
         stored.drop();
         gateways.pass(1);
         assertThat(one.payloads()).isEmpty();
+    }
+
+    @Test
+    void aMemberKeepsItsMessagesWhileItsGatewayIsSlow() {
+        join(one, 1);
+        join(two, 1);
+        store(0, 2, 1);
+        assertThat(one.payloads()).hasSize(1);
+        assertThat(two.payloads()).hasSize(1);
+        one.send(pubAck(1));
+
+        for (int second = 0; second < 8; second++) {
+            here.pass(Duration.ofSeconds(1));
+        }
+        two.send(pubAck(1));
+        gateways.pass(2);
+
+        assertThat(one.payloads()).isEmpty();
+        assertThat(two.payloads()).isEmpty();
     }
 }

@@ -262,7 +262,10 @@ class PeerConnectionsTest {
             caller.send(new PeerFrame.Welcome(handshake.calledProof(SECRET)));
             await().until(() -> one.isLinked("two"));
 
-            assertFails(one.ask("two", Service.TAKEOVER, HELLO), Category.RETRY, "in time");
+            CompletionStage<Payload> takeover = one.ask("two", Service.TAKEOVER, HELLO);
+            assertFails(one.ask("two", Service.ARRIVALS, HELLO), Category.RETRY, "in time");
+            assertFails(takeover, Category.RETRY, "connection lost");
+            assertThat(one.hasStopped("two")).isFalse();
             await().until(() -> !one.isLinked("two"));
             assertThat(meters.count("mqtt_peer_rejected", "reason", "silent")).isOne();
             assertFails(one.ask("two", Service.TAKEOVER, HELLO), Category.RETRY, "cannot be reached");
@@ -353,5 +356,17 @@ class PeerConnectionsTest {
         for (AutoCloseable each : open) {
             each.close();
         }
+    }
+
+    @Test
+    void knowsThatAGatewayHasStoppedWhenItsPortIsClosed() {
+        PeerConnections one = node(SECRET, meters);
+        PeerConnections two = node(SECRET, meters2);
+        connect(one, two);
+        assertThat(one.hasStopped("two")).isFalse();
+
+        two.close();
+
+        await().until(() -> one.hasStopped("two"));
     }
 }

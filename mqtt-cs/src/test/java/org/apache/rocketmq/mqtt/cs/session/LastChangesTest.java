@@ -4,12 +4,9 @@ package org.apache.rocketmq.mqtt.cs.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.netty.channel.embedded.EmbeddedChannel;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Delivery;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -30,8 +27,7 @@ final class LastChangesTest {
     private static final QueueName QUEUE = new QueueName("q");
     private static final TopicFilter FILTER = new TopicFilter("é/+");
 
-    private final EmbeddedChannel clock = new EmbeddedChannel();
-    private final UnwrittenChanges unwritten = new UnwrittenChanges(Duration.ofHours(1));
+    private final UnwrittenChanges unwritten = new UnwrittenChanges(32 << 20);
 
     private static SessionChange held(int bytes) {
         Message message = new Message(new TopicName("t"), Payload.of(new byte[bytes]), Qos.EXACTLY_ONCE, true, null);
@@ -84,7 +80,7 @@ final class LastChangesTest {
         Claim claim = new Claim(new ClientId(client), 1);
         unwritten.claimed(claim);
         unwritten.closed(claim, List.of(change));
-        unwritten.ended(claim, clock.eventLoop());
+        unwritten.ended(claim);
     }
 
     private List<SessionChange> kept(String client) {
@@ -96,15 +92,10 @@ final class LastChangesTest {
     }
 
     @Test
-    void forgetsChangesAfterTheirTime() {
+    void keepsChangesAfterTheEndOfTheirClaim() {
         end("c", held(1));
         assertThat(kept("c")).hasSize(1);
         assertThat(kept("d")).isEmpty();
-
-        clock.advanceTimeBy(1, TimeUnit.HOURS);
-        clock.runScheduledPendingTasks();
-
-        assertThat(kept("c")).isEmpty();
     }
 
     @Test

@@ -120,21 +120,57 @@ final class TakeoverTest {
     }
 
     @Test
-    void sendsConnackAfterATimeout() {
+    void waitsForANodeThatIsSlow() {
         thereAnswers();
         answer = new CompletableFuture<>();
         TestClient client = connectFromThere();
+
+        here.pass(PATIENCE.multipliedBy(8));
+        assertThat(client.received()).isEmpty();
+
+        answer.complete(Payload.EMPTY);
+        here.run();
+        assertThat(client.received()).containsExactly("CONNACK 0");
+        assertThat(asked).hasSize(1);
+    }
+
+    @Test
+    void refusesAConnectThatHasWaitedTooLongAndLetsTheNextOneWaitToo() {
+        thereAnswers();
+        answer = new CompletableFuture<>();
+        fakes.metadata.claimedElsewhere(C, "there");
+        TestClient first = here.open();
+        first.send(connect("MQTT", 4, 0x06, 0, text("c"), text("status"), text("will")));
+        here.pass(PATIENCE.multipliedBy(11));
+        assertThat(first.received()).containsExactly("CONNACK 3");
+
+        TestClient second = here.open();
+        second.send(connect("c"));
+        assertThat(second.received()).isEmpty();
+
+        answer.complete(Payload.EMPTY);
+        here.run();
+        assertThat(second.received()).containsExactly("CONNACK 0");
+        assertThat(stored()).as("the will of a refused connection").isEmpty();
+    }
+
+    @Test
+    void waitsForTheEndOfTheLeaseOfANodeThatCannotBeTold() {
+        fakes.cluster.cut("here", "there");
+        fakes.claimBarriers.shut();
+        TestClient client = connectFromThere();
+        here.pass(PATIENCE.multipliedBy(5));
+        assertThat(client.received()).isEmpty();
+
+        fakes.cluster.kill("there");
         here.pass(PATIENCE);
 
         assertThat(client.received()).containsExactly("CONNACK 0");
         assertThat(unanswered()).isOne();
-        answer.complete(Payload.EMPTY);
-        here.pass(PATIENCE.multipliedBy(3));
-        assertThat(asked).as("it has answered").hasSize(1);
     }
 
     @Test
-    void sendsConnackAtOnceIfTheOtherNodeIsUnreachableAndRepeatsTheRequest() {
+    void sendsConnackIfTheMetadataHasToldAnUnreachableNodeAndRepeatsTheRequest() {
         thereAnswers();
         fakes.cluster.cut("here", "there");
         TestClient client = connectFromThere();

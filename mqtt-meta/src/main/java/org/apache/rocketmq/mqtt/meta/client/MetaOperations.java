@@ -95,6 +95,11 @@ final class MetaOperations {
         return done.thenCompose(outcome -> known(outcome).thenCompose(here -> barrier.passed(outcome.revision())));
     }
 
+    /** Completes when all nodes with a lease have the routes that this one has now. */
+    CompletionStage<Void> knownToAll() {
+        return barrier.passed(routePoller.revision());
+    }
+
     Host host() {
         return host;
     }

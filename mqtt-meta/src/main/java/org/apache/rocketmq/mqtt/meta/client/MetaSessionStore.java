@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
 import org.apache.rocketmq.mqtt.common.internal.LargeSessions;
 import org.apache.rocketmq.mqtt.common.internal.OperatorClaims;
@@ -47,7 +48,13 @@ import org.slf4j.LoggerFactory;
 
 /** Stores claims and sessions in the metadata. Safe for any thread. */
 final class MetaSessionStore
-        implements SessionStore, SessionParking, DrainedWills, OperatorClaims, OwnedSessions, LargeSessions {
+        implements SessionStore,
+                ClaimBarrier,
+                SessionParking,
+                DrainedWills,
+                OperatorClaims,
+                OwnedSessions,
+                LargeSessions {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetaSessionStore.class);
 
@@ -299,5 +306,10 @@ final class MetaSessionStore
                 LOG.error("listener failed after the loss of all claims", e);
             }
         }
+    }
+
+    @Override
+    public CompletionStage<Void> claimsKnownToAll() {
+        return meta.knownToAll();
     }
 }
