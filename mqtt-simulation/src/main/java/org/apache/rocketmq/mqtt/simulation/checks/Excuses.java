@@ -29,8 +29,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     /** A message whose notice is lost waits for the next sweep, and routes of RocketMQ for the next refresh. */
     private static final long SWEEP = 30 * SECOND;
 
+    /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
-        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed > 0);
+        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed >= Math.max(1, message.stored.size()));
     }
 
     Optional<Excuse> loss(Message message, Subscription subscription) {
@@ -92,7 +93,11 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
                 .or(() -> Excuse.BROKER_AWAY.when(
                         atLeastOnce && hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
-                .or(() -> message.stored.size() > 1 ? storedTwice(message) : Optional.empty())
+                .or(() -> message.stored.size() > 1
+                                && Objects.requireNonNull(second.connection.session)
+                                        .hasReplay()
+                        ? storedTwice(message)
+                        : Optional.empty())
                 .or(() -> Excuse.ROUTE_COPY.when(!second.connection.client.isMqtt5() && mayBeCopy(second)));
     }
 

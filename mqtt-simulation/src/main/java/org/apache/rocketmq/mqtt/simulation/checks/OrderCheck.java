@@ -12,7 +12,6 @@ import org.apache.rocketmq.mqtt.simulation.history.Delivery;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.history.Message;
 import org.apache.rocketmq.mqtt.simulation.history.Session;
-import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 
 /** The messages of one publisher and QoS first reach a session in their order, across topics. */
 record OrderCheck(History history, Excuses excuses, Verdict verdict) {
@@ -40,8 +39,7 @@ record OrderCheck(History history, Excuses excuses, Verdict verdict) {
     }
 
     private void check(Session session) {
-        boolean replay =
-                session.subscriptions.stream().anyMatch(subscription -> subscription.type == Subscription.Type.REPLAY);
+        boolean replay = session.hasReplay();
         Set<Integer> seen = new HashSet<>();
         Map<Flow, Delivery> newest = new HashMap<>();
         for (Delivery delivery : session.deliveries) {

@@ -18,6 +18,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -98,7 +99,7 @@ final class AmqpLink extends Link<ByteBuf> {
                         .routingKey(key)
                         .build());
         send(() -> new AMQP.BasicProperties().toFrame(CHANNEL, body.length));
-        send(() -> new Frame(AMQP.FRAME_BODY, CHANNEL, body));
+        send(() -> new Frame(AMQP.FRAME_BODY, CHANNEL, ByteBuffer.wrap(body)));
     }
 
     @Override

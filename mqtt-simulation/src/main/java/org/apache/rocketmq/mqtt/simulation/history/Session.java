@@ -29,6 +29,10 @@ public final class Session {
         return subscription;
     }
 
+    public boolean hasReplay() {
+        return subscriptions.stream().anyMatch(subscription -> subscription.type == Subscription.Type.REPLAY);
+    }
+
     public void add(Delivery delivery) {
         deliveries.add(delivery);
         delivery.message.deliveries.add(delivery);
