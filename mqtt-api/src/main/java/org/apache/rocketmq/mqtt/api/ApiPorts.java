@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,8 +98,8 @@ public record ApiPorts(
                 traces,
                 new Insight(
                         () -> MissingPorts.of(LocalSubscriptions.class),
-                        new Refusals(ClientEvents.UNUSED, System::currentTimeMillis),
-                        new TopicActivity(System::currentTimeMillis),
+                        new Refusals(ClientEvents.UNUSED, Host.system()::millis),
+                        new TopicActivity(Host.system()::millis),
                         MissingPorts.of(SystemSource.class),
                         MissingPorts.of(AccessSource.class),
                         Path.of("charts")),

@@ -95,7 +95,7 @@ final class Resources {
         operations = new ClientOperations(calls, ports.clients(), ports.queues());
         evidence = new EvidenceFinder(ports.history(), ports.traces().omissions(), calls);
         checks = new PublishChecks(
-                ports.messages().authorizer(), ports.messages().topicLimits());
+                ports.messages().authorizer(), ports.messages().topicLimits(), host);
         Backlog backlog = new Backlog(ports.queues(), ports.storedQueues());
         groups = new Groups(ports.directory(), backlog, ports.insight().subscriptions(), calls);
         clients = new ClientResource(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -82,7 +83,7 @@ final class BansTest {
     @Test
     void aBanOfAClientIdDisconnectsAllConnectionsOfThatService() throws Exception {
         List<String> own = Stream.generate(
-                        () -> ServiceIds.newConnectionOf(new ClientId("erp")).value())
+                        () -> ServiceIds.newConnectionOf(new ClientId("erp"), Host.system()).value())
                 .limit(1_001)
                 .toList();
         own.forEach(gateway.clients::connectWithAmqp);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.amqp.mapping;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -38,7 +39,7 @@ class MessageMappingTest {
 
     private static final long NOW = 1_000_000;
     private static final ClientId CLIENT = new ClientId("pump");
-    private static final ClientId SERVICE = ServiceIds.newConnectionOf(new ClientId("erp"));
+    private static final ClientId SERVICE = ServiceIds.newConnectionOf(new ClientId("erp"), Host.system());
     private static final Delivery.Queued SOURCE = new Delivery.Queued(new QueueName("%LMQ%a"), "broker-a", 3, 4_711);
     private static final Date TIME = Date.from(Instant.ofEpochSecond(77));
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.history;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
@@ -42,7 +43,7 @@ public record History(
             SubscriptionHistory otherSessions,
             PositionMoves moves,
             Denials denials) {
-        this(events, storedSessions, otherSessions, moves, new SessionDeletions(System::currentTimeMillis), denials);
+        this(events, storedSessions, otherSessions, moves, new SessionDeletions(Host.system()::millis), denials);
     }
 
     public SubscriptionHistory changesOf(boolean isStored) {

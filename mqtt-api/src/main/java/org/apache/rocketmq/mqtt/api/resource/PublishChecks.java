@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.resource;
 
+import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limits returns what is expected in place of a topic that exceeds a limit, or null
  */
-public record PublishChecks(Authorizer authorizer, Function<String, @Nullable String> limits) {
+public record PublishChecks(Authorizer authorizer, Function<String, @Nullable String> limits, InstantSource clock) {
 
     @Nullable
     String exceededLimits(String topic) {
@@ -36,7 +37,7 @@ public record PublishChecks(Authorizer authorizer, Function<String, @Nullable St
 
     /** @throws ApiException if the caller may not publish the message */
     void check(Message message, Request request) {
-        String fault = SpecialTopics.faultOf(message.topic());
+        String fault = SpecialTopics.faultOf(message.topic(), clock);
         if (fault != null) {
             throw new ApiException(ApiException.Code.INVALID_REQUEST, "topic: " + fault);
         }

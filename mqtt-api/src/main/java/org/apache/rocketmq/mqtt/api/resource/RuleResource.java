@@ -212,7 +212,7 @@ public final class RuleResource {
         }
         String fault = isSubscription
                 ? SpecialTopics.faultOfSubscription(new TopicFilter(question.topic), null)
-                : SpecialTopics.faultOf(new TopicName(question.topic));
+                : SpecialTopics.faultOf(new TopicName(question.topic), checks.clock());
         if (fault != null) {
             return new Decision(self, false, "reserved", "Denied: " + fault + ".", null);
         }

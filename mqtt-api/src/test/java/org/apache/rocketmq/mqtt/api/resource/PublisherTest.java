@@ -117,7 +117,7 @@ final class PublisherTest {
         byte[] body = """
                 {"messages": [{"topic": "a", "payload": "1", "retain": true}, {"topic": "a", "payload": "2"},
                   {"topic": "b", "payload": "other"}, {"topic": "a", "payload": "3"}]}""".getBytes(StandardCharsets.UTF_8);
-        PublishChecks checks = new PublishChecks(Authorizer.OPEN, topic -> null);
+        PublishChecks checks = new PublishChecks(Authorizer.OPEN, topic -> null, Host.system());
         PublishWaits waits = new PublishWaits(
                 publisher,
                 checks,

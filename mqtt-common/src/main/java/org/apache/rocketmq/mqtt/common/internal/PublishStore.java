@@ -103,15 +103,7 @@ public final class PublishStore {
         this(store, retained, devices, pauses, meters::discard, hasStatistics, host);
     }
 
-    public PublishStore(
-            MessageStore store,
-            RetainedStore retained,
-            DevicePorts devices,
-            PauseDetector pauses,
-            Meters meters,
-            boolean hasStatistics) {
-        this(store, retained, devices, pauses, meters, hasStatistics, Host.system());
-    }
+    
 
     private PublishStore(
             MessageStore store,

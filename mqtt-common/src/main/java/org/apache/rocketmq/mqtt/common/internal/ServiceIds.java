@@ -11,9 +11,7 @@ public final class ServiceIds {
 
     private ServiceIds() {}
 
-    public static ClientId newConnectionOf(ClientId service) {
-        return newConnectionOf(service, Host.system());
-    }
+    
 
     public static ClientId newConnectionOf(ClientId service, Host host) {
         return new ClientId(

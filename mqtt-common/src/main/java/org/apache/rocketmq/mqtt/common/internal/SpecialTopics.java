@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -41,9 +42,9 @@ public final class SpecialTopics {
 
     private SpecialTopics() {}
 
-    public static @Nullable String faultOf(TopicName topic) {
-        return faultOf(topic, Host.system());
-    }
+    /** Like the next method, but accepts any time in a delayed topic. */
+public static @Nullable String faultOf(TopicName topic) { DelayedTopic delayed = DelayedTopic.parse(topic);
+return faultOf(topic, delayed == null ? () -> Instant.EPOCH : () -> Instant.ofEpochMilli(delayed.dueAtMillis(0))); }
 
     /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
     public static @Nullable String faultOf(TopicName topic, InstantSource clock) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.model;
 
+import java.time.InstantSource;
+
 /**
  * The will message of a client, published when its connection ends without DISCONNECT (MQTT 3.1.1 section 3.1.2.5).
  *
@@ -25,7 +27,7 @@ public record Will(
 
     /** The message that is published now. */
     public Message message(ClientId client) {
-        return message(client, System.currentTimeMillis());
+        return message(client, InstantSource.system().millis());
     }
 
     /** The message that is published at a time, in milliseconds since 1970. */

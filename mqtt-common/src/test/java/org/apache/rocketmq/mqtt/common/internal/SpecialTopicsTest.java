@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
+import java.time.InstantSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
@@ -24,7 +25,7 @@ final class SpecialTopicsTest {
         "$delayed/1/$SYS/uploadToken, a JWT"
     })
     void refusesTopics(String topic, String reason) {
-        assertThat(SpecialTopics.faultOf(new TopicName(topic))).contains(reason);
+        assertThat(SpecialTopics.faultOf(new TopicName(topic), InstantSource.system())).contains(reason);
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
@@ -42,7 +43,7 @@ final class PublishStoreTest {
     private final FakePorts fakes = new FakePorts();
     private final Map<String, Claim> claims = new HashMap<>();
     private final PublishStore publishes = new PublishStore(
-            fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, true);
+            fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
 
     @AfterEach
     void nothingIsKept() {
@@ -319,7 +320,7 @@ final class PublishStoreTest {
                 .isEqualTo(1);
 
         PublishStore without = new PublishStore(
-                fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, false);
+                fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, false, Host.system());
         assertThat(isDone(append(without, message("c", "$SYS/broker/uptime", "own", 1, true))))
                 .isTrue();
         assertThat(stored()).containsExactly("1", "own");
@@ -337,7 +338,7 @@ final class PublishStoreTest {
     @Test
     void treatsExceptionsOfTheStoreAsFailures() {
         PublishStore broken = new PublishStore(
-                fakes.ports().store(), new BrokenRetainedStore(), DevicePorts.NONE, fakes.stalls, fakes.meters, true);
+                fakes.ports().store(), new BrokenRetainedStore(), DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
         assertThat(hasFailed(append(broken, retained("m")))).isTrue();
         assertThat(isDone(append(broken, message("c", "a", "m", 0, true)))).isTrue();
         assertThat(broken.waitingPublishers()).isZero();
@@ -358,7 +359,7 @@ final class PublishStoreTest {
             }
         };
         PublishStore beside =
-                new PublishStore(fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true);
+                new PublishStore(fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
 
         assertThat(isDone(append(beside, retained("m")))).isTrue();
         assertThat(isDone(appendWill(beside, new DueWill(claim("c"), WILL), false)))

@@ -230,7 +230,7 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
                 if (Arrays.equals(byNodeKeys.value(), DueWillRows.UNTRIED)) {
                     untried.add(will.claim().epoch());
                 }
-                bytes += will.will().message(will.claim().client()).weight();
+                bytes += will.will().message(will.claim().client(), 0).weight();
             }
         }
         return new Answer.WillPage(found, true, untried);
