@@ -5,12 +5,13 @@
 
 usage() {
     cat <<'END'
-usage: ./build.sh [--needed] [bench]
+usage: ./build.sh [--needed] [bench | simulation]
 
 Builds the gateway in distribution/target/rocketmq-mqtt, without checks, tests and archives.
 
   --needed   builds nothing; the exit code is 0 if sources have changed since the last build
   bench      builds mqtt-bench instead, and prints the folder with its classes/ and lib/
+  simulation the same for mqtt-simulation
 
 needs: a JDK, 17 or later (PATH or JAVA_HOME), and Maven 3.8.7 or later
 END
@@ -23,7 +24,7 @@ ONLY_ASK='' PART=gateway
 for argument in "$@"; do
     case $argument in
         --needed) ONLY_ASK=yes ;;
-        bench) PART=bench ;;
+        bench | simulation) PART=$argument ;;
         --help | -h) usage; exit 0 ;;
         *) usage >&2; exit 64 ;;
     esac
@@ -34,6 +35,9 @@ CDPATH='' cd -P "$(dirname "$0")" || exit 1
 if [ "$PART" = gateway ]; then
     MODULE=distribution FULL='distribution/target/rocketmq-mqtt-*.tar.gz' RESULT=distribution/target/rocketmq-mqtt/lib
     SOURCES='conf docs/example distribution/bin' MODULES='mqtt-common mqtt-embedded mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api mqtt-example distribution'
+elif [ "$PART" = simulation ]; then
+    MODULE=mqtt-simulation FULL='mqtt-simulation/target/mqtt-simulation-*.jar' RESULT=mqtt-simulation/target
+    SOURCES='' MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-amqp mqtt-meta mqtt-api distribution mqtt-simulation'
 else
     MODULE=mqtt-bench FULL='mqtt-bench/target/mqtt-bench-*.jar' RESULT=mqtt-bench/target
     SOURCES=mqtt-common/src/test MODULES='mqtt-common mqtt-ds mqtt-cs mqtt-meta mqtt-bench'
@@ -92,4 +96,4 @@ if [ -n "$ONLY_ASK" ]; then
     exit
 fi
 if needed; then build; fi
-if [ "$PART" = bench ]; then printf '%s\n' "$PWD/$(dirname "$(latest)")"; fi
+if [ "$PART" != gateway ]; then printf '%s\n' "$PWD/$(dirname "$(latest)")"; fi

@@ -29,6 +29,7 @@
     <module>mqtt-example</module>
     <module>mqtt-bench</module>
     <module>distribution</module>
+    <module>mqtt-simulation</module>
   </modules>
 
   <properties>
@@ -789,7 +790,6 @@
         <module>mqtt-example/grpc</module>
         <module>mqtt-example/spring</module>
         <module>mqtt-example/store</module>
-        <module>mqtt-simulation</module>
       </modules>
       <dependencies>
         <dependency>

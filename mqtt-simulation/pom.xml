@@ -26,22 +26,6 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- Packets of clients -->
-      <groupId>${project.groupId}</groupId>
-      <artifactId>mqtt-common</artifactId>
-      <type>test-jar</type>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <!-- The checkers of the fault runner -->
-      <groupId>${project.groupId}</groupId>
-      <artifactId>mqtt-bench</artifactId>
-      <version>${project.version}</version>
-      <exclusions>
-        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <!-- The model of the broker filters by property. -->
       <groupId>org.apache.rocketmq</groupId>
       <artifactId>rocketmq-filter</artifactId>
@@ -58,21 +42,49 @@
       <groupId>com.rabbitmq</groupId>
       <artifactId>amqp-client</artifactId>
     </dependency>
-    <dependency>
-      <groupId>${project.groupId}</groupId>
-      <artifactId>mqtt-embedded</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Only so that its files are there before: the contract test starts it as a process. -->
-      <groupId>${project.groupId}</groupId>
-      <artifactId>mqtt-rocketmq-4.9</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- for the class path of simulate.sh -->
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-common</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-embedded</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- Only so that its files are there before: the contract test starts it as a process. -->
+          <groupId>${project.groupId}</groupId>
+          <artifactId>mqtt-rocketmq-4.9</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

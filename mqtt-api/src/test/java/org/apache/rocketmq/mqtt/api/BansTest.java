@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -15,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.api.access.BanCheck;
 import org.apache.rocketmq.mqtt.api.access.Bans.Ban;
 import org.apache.rocketmq.mqtt.api.access.Bans.Kind;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RefusalReason;
 import org.apache.rocketmq.mqtt.common.internal.ServiceIds;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
@@ -82,8 +82,8 @@ final class BansTest {
 
     @Test
     void aBanOfAClientIdDisconnectsAllConnectionsOfThatService() throws Exception {
-        List<String> own = Stream.generate(
-                        () -> ServiceIds.newConnectionOf(new ClientId("erp"), Host.system()).value())
+        List<String> own = Stream.generate(() -> ServiceIds.newConnectionOf(new ClientId("erp"), Host.system())
+                        .value())
                 .limit(1_001)
                 .toList();
         own.forEach(gateway.clients::connectWithAmqp);

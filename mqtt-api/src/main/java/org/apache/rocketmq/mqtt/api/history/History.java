@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.api.history;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import java.util.function.LongSupplier;
 import org.apache.rocketmq.mqtt.common.internal.ClientEventListeners;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.model.ClientEvent;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;

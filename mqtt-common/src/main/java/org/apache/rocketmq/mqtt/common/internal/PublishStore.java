@@ -103,8 +103,6 @@ public final class PublishStore {
         this(store, retained, devices, pauses, meters::discard, hasStatistics, host);
     }
 
-    
-
     private PublishStore(
             MessageStore store,
             RetainedStore retained,

@@ -11,8 +11,6 @@ public final class ServiceIds {
 
     private ServiceIds() {}
 
-    
-
     public static ClientId newConnectionOf(ClientId service, Host host) {
         return new ClientId(
                 prefixOf(service) + HexFormat.of().toHexDigits(host.newUuid().getLeastSignificantBits()));

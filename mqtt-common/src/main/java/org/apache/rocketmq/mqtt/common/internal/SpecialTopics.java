@@ -43,8 +43,11 @@ public final class SpecialTopics {
     private SpecialTopics() {}
 
     /** Like the next method, but accepts any time in a delayed topic. */
-public static @Nullable String faultOf(TopicName topic) { DelayedTopic delayed = DelayedTopic.parse(topic);
-return faultOf(topic, delayed == null ? () -> Instant.EPOCH : () -> Instant.ofEpochMilli(delayed.dueAtMillis(0))); }
+    public static @Nullable String faultOf(TopicName topic) {
+        DelayedTopic delayed = DelayedTopic.parse(topic);
+        return faultOf(
+                topic, delayed == null ? () -> Instant.EPOCH : () -> Instant.ofEpochMilli(delayed.dueAtMillis(0)));
+    }
 
     /** Why nobody may publish to a topic; null if it is in order. Cheap for topics without {@code $}. */
     public static @Nullable String faultOf(TopicName topic, InstantSource clock) {

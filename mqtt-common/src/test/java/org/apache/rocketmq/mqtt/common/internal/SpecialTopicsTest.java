@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import java.time.InstantSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.InstantSource;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +25,8 @@ final class SpecialTopicsTest {
         "$delayed/1/$SYS/uploadToken, a JWT"
     })
     void refusesTopics(String topic, String reason) {
-        assertThat(SpecialTopics.faultOf(new TopicName(topic), InstantSource.system())).contains(reason);
+        assertThat(SpecialTopics.faultOf(new TopicName(topic), InstantSource.system()))
+                .contains(reason);
     }
 
     @ParameterizedTest

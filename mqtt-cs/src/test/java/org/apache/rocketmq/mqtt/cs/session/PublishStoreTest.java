@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.session;
 
-import org.apache.rocketmq.mqtt.common.internal.Host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Message;
@@ -43,7 +43,13 @@ final class PublishStoreTest {
     private final FakePorts fakes = new FakePorts();
     private final Map<String, Claim> claims = new HashMap<>();
     private final PublishStore publishes = new PublishStore(
-            fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
+            fakes.ports().store(),
+            fakes.ports().retained(),
+            DevicePorts.NONE,
+            fakes.stalls,
+            fakes.meters,
+            true,
+            Host.system());
 
     @AfterEach
     void nothingIsKept() {
@@ -320,7 +326,13 @@ final class PublishStoreTest {
                 .isEqualTo(1);
 
         PublishStore without = new PublishStore(
-                fakes.ports().store(), fakes.ports().retained(), DevicePorts.NONE, fakes.stalls, fakes.meters, false, Host.system());
+                fakes.ports().store(),
+                fakes.ports().retained(),
+                DevicePorts.NONE,
+                fakes.stalls,
+                fakes.meters,
+                false,
+                Host.system());
         assertThat(isDone(append(without, message("c", "$SYS/broker/uptime", "own", 1, true))))
                 .isTrue();
         assertThat(stored()).containsExactly("1", "own");
@@ -338,7 +350,13 @@ final class PublishStoreTest {
     @Test
     void treatsExceptionsOfTheStoreAsFailures() {
         PublishStore broken = new PublishStore(
-                fakes.ports().store(), new BrokenRetainedStore(), DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
+                fakes.ports().store(),
+                new BrokenRetainedStore(),
+                DevicePorts.NONE,
+                fakes.stalls,
+                fakes.meters,
+                true,
+                Host.system());
         assertThat(hasFailed(append(broken, retained("m")))).isTrue();
         assertThat(isDone(append(broken, message("c", "a", "m", 0, true)))).isTrue();
         assertThat(broken.waitingPublishers()).isZero();
@@ -358,8 +376,8 @@ final class PublishStoreTest {
                 return fakes.ports().retained().find(filter, after, maxBytes);
             }
         };
-        PublishStore beside =
-                new PublishStore(fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
+        PublishStore beside = new PublishStore(
+                fakes.ports().store(), former, DevicePorts.NONE, fakes.stalls, fakes.meters, true, Host.system());
 
         assertThat(isDone(append(beside, retained("m")))).isTrue();
         assertThat(isDone(appendWill(beside, new DueWill(claim("c"), WILL), false)))

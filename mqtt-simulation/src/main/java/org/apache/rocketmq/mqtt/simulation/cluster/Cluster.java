@@ -5,9 +5,12 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.AccessStore;
+import org.apache.rocketmq.mqtt.common.internal.ForwardTarget;
 import org.apache.rocketmq.mqtt.cs.front.Front;
 import org.apache.rocketmq.mqtt.cs.front.FrontSettings;
 import org.apache.rocketmq.mqtt.launcher.BrokerNetwork;
@@ -23,6 +26,7 @@ import org.apache.rocketmq.mqtt.simulation.net.SimNetwork;
 import org.apache.rocketmq.mqtt.simulation.net.Sockets;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerSetup;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
+import org.jspecify.annotations.Nullable;
 
 /** The machines and servers of one run: three gateways, a front, three metadata members and RocketMQ. */
 public final class Cluster {
@@ -45,7 +49,7 @@ public final class Cluster {
     private final List<Service<GatewayParts>> gateways = new ArrayList<>();
     private final List<Settings> settings = new ArrayList<>();
     private final Service<Front> front;
-    private final ForwardReceiver receiver;
+    private @Nullable Function<SimProcess, ForwardTarget> receiver;
 
     public Cluster(World world, Variant variant) {
         this.world = world;
@@ -53,7 +57,7 @@ public final class Cluster {
         network = new SimNetwork(world);
         clients = world.newMachine("clients", "10.0.0.1");
         nameServer = world.newMachine("name-server", "10.0.0.2");
-        receiver = new ForwardReceiver(world);
+
         rocketMq = new RocketMq(world, network, nameServer);
         for (int i = 0; i < variant.brokers().size(); i++) {
             BrokerSetup setup = variant.brokers().get(i);
@@ -95,7 +99,7 @@ public final class Cluster {
                         metadata.networkOf(process),
                         counts,
                         counts::sum,
-                        forward -> receiver.targetIn(process)));
+                        forward -> Objects.requireNonNull(receiver).apply(process)));
         metadata.watch(process, gateway.metadata());
         return gateway;
     }
@@ -207,7 +211,8 @@ public final class Cluster {
         return front;
     }
 
-    public ForwardReceiver receiver() {
-        return receiver;
+    /** To be called before a forward is added. */
+    public void forwardTo(Function<SimProcess, ForwardTarget> target) {
+        receiver = target;
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.apache.rocketmq.mqtt.simulation.clients.ClientStep;
 import org.apache.rocketmq.mqtt.simulation.clients.Workload;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
@@ -48,6 +49,10 @@ public final class Plans {
         }
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
+        RandomGenerator operator = new SeededRandom(seed, "operator");
+        if (operator.nextInt(4) == 0) {
+            steps.add(new AddForward(BEGIN.plusMillis(operator.nextLong(millis / 3))));
+        }
         return new Plan<>(seed, variant, steps);
     }
 

@@ -35,8 +35,8 @@ public final class Run {
     private static final int PROGRESS_SECONDS = 180;
 
     /** The errors with which a gateway tells its operator about a fault. All others are findings. */
-    private static final Pattern FAULT_REPORTS =
-            Pattern.compile("has lost its lease|has a stalled index|does not say where its commit log ends");
+    private static final Pattern FAULT_REPORTS = Pattern.compile(
+            "has lost its lease|has a stalled index|does not say where its commit log ends|ReplicationWaiter .* waitForSlave");
 
     private final World world;
     private final Cluster cluster;
@@ -112,6 +112,9 @@ public final class Run {
             world.note("FAULT " + fault);
             counts.merge("faults", 1L, Long::sum);
             fault.inject(cluster, faults);
+        } else if (step instanceof AddForward forward) {
+            world.note("STEP " + step);
+            forward.perform(cluster, clients.history());
         } else {
             world.note("STEP " + step);
             clients.perform(((ClientStep) step).action());
