@@ -260,6 +260,7 @@ final class QueueDelivery implements QueueProgress, Cursor.Listener {
             context.meters.early.increment();
         }
         source.advance(next);
+        merge.sentEnd = Math.max(merge.sentEnd, next.commitLogOffset() + 1);
         skipper = null;
         subscription.deliveredLive(next.message());
         for (QueueSubscription other : others) {

@@ -57,6 +57,9 @@ final class QueueMerge extends MessageSource {
     /** Whether one queue has waited for another one since the last message. */
     private boolean isWaiting;
 
+    /** The log position behind all messages that were sent. */
+    long sentEnd;
+
     private boolean isQosChanged;
     private boolean hasAdvanced;
     private @Nullable Future<?> timer;

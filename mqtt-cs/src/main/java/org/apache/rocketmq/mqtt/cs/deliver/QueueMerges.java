@@ -87,6 +87,17 @@ final class QueueMerges {
         return merge;
     }
 
+    /** See {@link SessionDelivery#withoutRepeats}. */
+    StartPoint behindSent(StartPoint from) {
+        StartPoint behind = from;
+        for (QueueMerge merge : merges) {
+            if (merge.sentEnd > from.at(merge.broker)) {
+                behind = behind.with(merge.broker, merge.sentEnd);
+            }
+        }
+        return behind;
+    }
+
     void qosChanged() {
         merges.forEach(QueueMerge::qosChanged);
     }

@@ -21,12 +21,17 @@ final class ResentOptions implements InflightResender.Options {
 
     private final Collection<QueueSubscription> subscriptions;
     private final Supplier<List<ReplaySource>> replays;
+    private final SharedSubscriptions shared;
 
     /** How many copies of retained messages were sent again, by topic, if several subscriptions match it. */
     private final Map<TopicName, Integer> copies = new HashMap<>(0);
 
     /** @param subscriptions shows later changes */
-    ResentOptions(Collection<QueueSubscription> subscriptions, Supplier<List<ReplaySource>> replays) {
+    ResentOptions(
+            Collection<QueueSubscription> subscriptions,
+            Supplier<List<ReplaySource>> replays,
+            SharedSubscriptions shared) {
+        this.shared = shared;
         this.subscriptions = subscriptions;
         this.replays = replays;
     }
@@ -55,7 +60,7 @@ final class ResentOptions implements InflightResender.Options {
                 .filter(subscription -> subscription.isSourceOf(delivery))
                 .toList();
         if (sources.isEmpty()) {
-            return replayOf(delivery).map(replay -> replay.options).orElse(List.of());
+            return replayOf(delivery).map(replay -> replay.options).orElseGet(() -> shared.optionsOf(delivery));
         }
         int copy = sources.size() == 1 ? 0 : copies.merge(message.topic(), 1, Integer::sum) - 1;
         QueueSubscription source = sources.get(copy % sources.size());

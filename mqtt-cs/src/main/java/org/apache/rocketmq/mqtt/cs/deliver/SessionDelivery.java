@@ -57,6 +57,11 @@ public final class SessionDelivery {
         this.merges = new QueueMerges(context, window, sources, this::endWaitsSoon);
     }
 
+    /** The start of a new subscription. While its start point was on its way, others may have sent its messages. */
+    public StartPoint withoutRepeats(StartPoint from) {
+        return context.receiver.mergesOverlaps() ? merges.behindSent(from) : from;
+    }
+
     /** Delivers the messages of a queue from a start point on. */
     public QueueSubscription subscribe(QueueName queue, StartPoint from, Qos granted) {
         return resume(queue, from, null, granted);
@@ -169,7 +174,7 @@ public final class SessionDelivery {
     }
 
     ResentOptions resentOptions() {
-        return new ResentOptions(subscriptions, () -> replays);
+        return new ResentOptions(subscriptions, () -> replays, shared);
     }
 
     /** Gets a share of a group's messages. {@link SharedGroup} must then give them to the result. */

@@ -25,6 +25,7 @@ import org.apache.rocketmq.mqtt.common.model.OmittedMessages;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.StoredMessage;
 import org.apache.rocketmq.mqtt.common.model.Subscription;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -125,6 +126,15 @@ public final class SharedSubscription extends MessageSource implements GroupMemb
     @Override
     public boolean isStored() {
         return context.writer.isStored();
+    }
+
+    SubscriptionOptions options() {
+        return wanted.options();
+    }
+
+    boolean isSourceOf(Delivery delivery) {
+        return delivery.source() instanceof Delivery.Queued queued
+                && queued.queue().equals(context.loop.queues.queueOf(Objects.requireNonNull(filter().withoutGroup())));
     }
 
     /** Sets the QoS and the options for the following messages. */

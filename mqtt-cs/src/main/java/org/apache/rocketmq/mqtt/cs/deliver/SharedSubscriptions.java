@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.rocketmq.mqtt.common.model.Delivery;
+import org.apache.rocketmq.mqtt.common.model.SubscriptionOptions;
 
 /** The shared subscriptions of one session, with those that ended while messages were in flight. Event loop only. */
 final class SharedSubscriptions implements AckListener {
@@ -58,6 +60,15 @@ final class SharedSubscriptions implements AckListener {
     @Override
     public void stalled() {
         all.forEach(SharedSubscription::stall);
+    }
+
+    /** For a message in flight that the session has taken from a group; empty if it has not. */
+    List<SubscriptionOptions> optionsOf(Delivery delivery) {
+        return all.stream()
+                .filter(each -> each.isSourceOf(delivery))
+                .limit(1)
+                .map(SharedSubscription::options)
+                .toList();
     }
 
     void reportRefusal(int packetId, int reasonCode) {

@@ -495,7 +495,8 @@ final class Subscriptions {
                 fault -> failed(subscription, fault, () -> awaitStartPoint(subscription, askStartPoint(subscription))));
     }
 
-    private void deliver(SubscriptionState subscription, StartPoint from) {
+    private void deliver(SubscriptionState subscription, StartPoint point) {
+        StartPoint from = delivery.withoutRepeats(point);
         if (!subscription.ended) {
             subscription.failure = null;
             try {

@@ -209,4 +209,17 @@ final class SubscriptionOptions5ConformanceTest {
         assertThat(StoredSession5.afterConnAck(client))
                 .containsExactly("PUBLISH q0 retain a m {subscriptionIdentifier=2}", "PUBLISH q0 b n");
     }
+
+    @Test
+    void aMessageOfAGroupHasItsIdentifierAfterAResume_MQTT5_3_3_4_3() {
+        TestClient client = StoredSession5.begin(gateway);
+        client.send(subscribe(1, "$share/g/a", 2, subscriptionIdentifier(5)));
+        publisher.send(publish("a", "m", 2, 8));
+        client.drop();
+
+        assertThat(StoredSession5.afterConnAck(StoredSession5.resume(gateway)))
+                .singleElement()
+                .asString()
+                .endsWith("a m {subscriptionIdentifier=5}");
+    }
 }

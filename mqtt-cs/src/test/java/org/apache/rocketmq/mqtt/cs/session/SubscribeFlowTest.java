@@ -350,4 +350,21 @@ final class SubscribeFlowTest {
         assertThat(fakes.metadata.state(new ClientId("stored")).subscriptions())
                 .containsEntry(new TopicFilter("a"), Qos.AT_LEAST_ONCE);
     }
+
+    @Test
+    void repeatsNothingThatAnotherFilterHasDeliveredWhileTheRouteWasAdded() {
+        client.subscribe("a/#", 0);
+        fakes.routeAdds.shut();
+        client.send(subscribe(2, "a/+", 0));
+        TopicFilter knownToPublisher = new TopicFilter("a/+");
+        assertThat(fakes.routes.add(knownToPublisher)).isCompleted();
+        gateway.store("a/b", "before", 0);
+
+        fakes.routeAdds.open();
+        gateway.run();
+        gateway.store("a/b", "after", 0);
+
+        assertThat(client.received()).containsExactly("PUBLISH q0 a/b before", "SUBACK 2 [0]", "PUBLISH q0 a/b after");
+        fakes.routes.remove(knownToPublisher);
+    }
 }
