@@ -31,7 +31,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
-        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed >= Math.max(1, message.stored.size()));
+        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed && message.copies() == 0);
     }
 
     Optional<Excuse> loss(Message message, Subscription subscription) {
@@ -89,7 +89,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         boolean atLeastOnce = message.qos < 2 && message.origin == Message.Origin.CLIENT;
         return Excuse.BROKER_LOST_ENTRY
                 .when(message.entryDestroyed < second.at)
-                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed > 0 && message.stored.size() > 1))
+                .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
                 .or(() -> Excuse.BROKER_AWAY.when(
                         atLeastOnce && hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))

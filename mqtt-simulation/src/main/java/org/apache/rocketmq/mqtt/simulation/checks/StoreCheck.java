@@ -4,7 +4,6 @@ package org.apache.rocketmq.mqtt.simulation.checks;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.NEVER;
 import static org.apache.rocketmq.mqtt.simulation.history.Times.SECOND;
 
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.simulation.history.Connection;
 import org.apache.rocketmq.mqtt.simulation.history.History;
@@ -25,16 +24,16 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
         if (message.acknowledged != NEVER) {
             verdict.await(
                     "not-stored",
-                    !message.stored.isEmpty(),
-                    Optional::empty,
-                    () -> message + " was acknowledged, but no broker stored it");
+                    message.copies() > 0,
+                    () -> excuses.destroyed(message),
+                    () -> message + " was acknowledged, but no broker has it");
         } else if (message.isDirect()) {
             unacknowledged(message);
         }
         if (message.qos == 2 || (!message.isDirect() && message.attempts.size() == 1)) {
             verdict.check(
                     message.origin == Message.Origin.WILL ? "will-twice" : "stored-twice",
-                    message.stored.size() - message.destroyed <= 1,
+                    message.copies() <= 1,
                     () -> excuses.storedTwice(message),
                     () -> message + " was stored at "
                             + message.stored.stream().map(Times::text).toList());

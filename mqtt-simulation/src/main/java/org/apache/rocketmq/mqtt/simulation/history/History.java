@@ -66,11 +66,10 @@ public final class History {
                         .map(messages::get)
                 : Optional.empty();
     }
-    /** A broker has stored a message. Consumers tell those of devices and receipts by their tag. */
-    public void stored(Map<String, String> properties, byte[] body) {
-        if ("MQTT_COMMON".equals(properties.get("TAGS"))) {
-            find(body).ifPresent(message -> message.stored.add(now()));
-        } else if ("receipt".equals(properties.get("TAGS"))) {
+
+    public void stored(String topic, Map<String, String> properties, byte[] body) {
+        original(topic, body).ifPresent(message -> message.stored.add(now()));
+        if ("receipt".equals(properties.get("TAGS"))) {
             String json = new String(body, StandardCharsets.UTF_8);
             messages.get(Integer.parseInt(field(json, "reference")))
                     .receipts
@@ -83,8 +82,16 @@ public final class History {
         return value.find() ? value.group(1) : "";
     }
 
+    public void lost(String topic, byte[] body) {
+        original(topic, body).ifPresent(message -> message.lostCopies++);
+    }
+    /** The gateway's own topics have further copies, which consumers do not read. */
+    private Optional<Message> original(String topic, byte[] body) {
+        return find(body).filter(message -> message.topic.startsWith(topic + "/") || topic.equals("MQTT_DEFAULT"));
+    }
+
     public void destroyed(byte[] body) {
-        find(body).ifPresent(message -> message.destroyed++);
+        find(body).ifPresent(message -> message.destroyed = true);
     }
 
     public void entryDestroyed(byte[] body) {

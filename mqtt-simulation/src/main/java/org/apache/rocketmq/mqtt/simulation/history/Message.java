@@ -40,7 +40,9 @@ public final class Message {
     public long sent = NEVER;
     public long acknowledged = NEVER;
     /** How many stored copies a broker has lost. */
-    public int destroyed;
+    public int lostCopies;
+    /** Whether a broker lost it after it had confirmed or shown it. */
+    public boolean destroyed;
     /** When a broker lost an entry that added it to light queues. */
     public long entryDestroyed = NEVER;
 
@@ -71,6 +73,10 @@ public final class Message {
 
     public boolean isPrivate() {
         return topic.contains("/p2p/");
+    }
+
+    public int copies() {
+        return stored.size() - lostCopies;
     }
 
     public long firstStored() {

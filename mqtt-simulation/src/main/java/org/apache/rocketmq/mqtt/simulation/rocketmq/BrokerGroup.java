@@ -129,11 +129,11 @@ public final class BrokerGroup {
     private void reportDestroyed(BrokerProcess master) {
         CommitLog log = master.server.log;
         if (roles.isCurrent(master) && master.epoch() > 1) {
-            List<StoredMessage> destroyed = stored.stream()
-                    .filter(each -> each.wasShown && !log.contains(each))
-                    .toList();
-            stored.removeAll(destroyed);
-            destroyed.forEach(each -> cluster.destroyed(each, log));
+            List<StoredMessage> lost =
+                    stored.stream().filter(each -> !log.contains(each)).toList();
+            stored.removeAll(lost);
+            lost.forEach(cluster::lost);
+            lost.stream().filter(each -> each.wasShown).forEach(each -> cluster.destroyed(each, log));
         }
     }
 }

@@ -36,6 +36,7 @@ public final class RocketMq {
 
     private final List<BrokerGroup> brokers = new ArrayList<>();
     private Consumer<StoredMessage> onStored = message -> {};
+    private Consumer<StoredMessage> onLost = message -> {};
     private Consumer<byte[]> onDestroyed = body -> {};
     private Consumer<byte[]> onEntryDestroyed = body -> {};
     private long sent;
@@ -144,6 +145,15 @@ public final class RocketMq {
     public void onDestroyed(Consumer<byte[]> message, Consumer<byte[]> entry) {
         onDestroyed = onDestroyed.andThen(message);
         onEntryDestroyed = onEntryDestroyed.andThen(entry);
+    }
+
+    /** Tells each stored message that a master lacks, even if no client has learned of it. */
+    public void onLost(Consumer<StoredMessage> listener) {
+        onLost = onLost.andThen(listener);
+    }
+
+    void lost(StoredMessage message) {
+        onLost.accept(message);
     }
 
     void stored(StoredMessage message) {

@@ -147,7 +147,8 @@ public final class Run {
         Clients clients = new Clients(process, cluster.network().of(process), cluster.endpoints(), rocketMq::send);
         History history = clients.history();
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
-        rocketMq.onStored(message -> history.stored(message.properties(), message.body()));
+        rocketMq.onStored(message -> history.stored(message.topic(), message.properties(), message.body()));
+        rocketMq.onLost(message -> history.lost(message.topic(), message.body()));
         return clients;
     }
 

@@ -72,7 +72,7 @@ final class Story {
     }
 
     void store(Message message) {
-        history.stored(Map.of("TAGS", "MQTT_COMMON"), message.payload());
+        history.stored(message.topic.substring(0, 1), Map.of(), message.payload());
     }
     /** The client acknowledges, and the server answers a later packet. */
     Delivery deliver(Message message, Connection connection) {
