@@ -12,16 +12,16 @@ import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.RouteTable;
 
 /** Routes for which a test decides whether they are behind, and what the metadata answers. */
-final class LaggingRoutes implements RouteTable, RouteCopy {
+public final class LaggingRoutes implements RouteTable, RouteCopy {
 
-    volatile boolean hasAllFilters = true;
-    volatile long run = NO_RUN;
-    volatile boolean haveRunsEnded;
+    public volatile boolean hasAllFilters = true;
+    public volatile long run = NO_RUN;
+    public volatile boolean haveRunsEnded;
     volatile Supplier<CompletionStage<Boolean>> catchUp = () -> CompletableFuture.completedStage(true);
 
     private final RouteTable known;
 
-    LaggingRoutes(RouteTable known) {
+    public LaggingRoutes(RouteTable known) {
         this.known = known;
     }
 

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
+import java.util.concurrent.CompletableFuture;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -18,9 +22,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets the gateways agree on when they begin to use buckets, so that until then a read costs no second request.
  *
- * <p>A sender sets a bookmark, and waits before it writes to a bucket. A reader that has not found the bookmark relies on
- * that for a shorter time, counted from its question. A reader in doubt reads the buckets too, which is always correct.
- * The use never ends, because buckets keep their messages. Thread-safe.
+ * <p>A sender sets a bookmark, and writes to buckets when each of the {@link BucketReaders} has seen it or lost its lease. A
+ * reader in doubt reads the buckets too, which is always correct. The use never ends, because buckets keep their messages.
+ *
+ * <p>Release 9dc8cae3 and stores of plug-ins have no such list. With them, a sender also waits for longer than a reader
+ * trusts the absence of the bookmark. Thread-safe.
  */
 public final class BucketUse implements AutoCloseable {
 
@@ -32,25 +38,26 @@ public final class BucketUse implements AutoCloseable {
     private static final long WAIT_MILLIS = 3_000;
 
     // Values of the bookmark.
-    private static final long NONE = -1;
+    static final long NONE = -1;
     private static final long ANNOUNCED = 1;
     private static final long KNOWN_TO_ALL = 2;
 
     private final Bookmarks bookmarks;
-    private final BooleanSupplier allRead;
+    private final Predicate<Feature> allSupport;
+private final @Nullable BucketReaders readers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile long unusedUntilNanos;
-    private volatile boolean hasBegun;
+    private volatile boolean isTimed = true;
+private volatile boolean hasWaited;
+private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
 
-    /** @param allRead whether all gateways can read buckets */
-    public BucketUse(Bookmarks bookmarks, BooleanSupplier allRead, Scheduler scheduler, LongSupplier nanoClock) {
-        this.bookmarks = bookmarks;
-        this.allRead = allRead;
+    /** @param runs null if the store does not tell which runs of gateways have ended */
+public BucketUse(Bookmarks bookmarks, String node, @Nullable RouteCopy runs, Predicate<Feature> allSupport, Scheduler scheduler, LongSupplier nanoClock) { this.bookmarks = bookmarks; this.allSupport = allSupport; this.readers = runs == null ? null : new BucketReaders(bookmarks, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.unusedUntilNanos = nanoClock.getAsLong();
@@ -63,7 +70,7 @@ public final class BucketUse implements AutoCloseable {
 
     /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
-        return unusedUntilNanos - nanoClock.getAsLong() > 0 && !hasBegun;
+        return (readers == null || readers.isListed()) && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0) && !hasBegun;
     }
 
     /** Whether a gateway is known to use buckets, or to be about to. */
@@ -81,32 +88,30 @@ public final class BucketUse implements AutoCloseable {
             return;
         }
         long asked = nanoClock.getAsLong();
-        CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
-        loading.whenComplete((loaded, fault) -> {
-            if (fault != null) {
-                LOG.debug("buckets are read, since their use is not known: {}", fault.toString());
-            } else if (loaded.containsKey(BOOKMARK)) {
-                hasBegun = true;
-                if (loaded.get(BOOKMARK) == KNOWN_TO_ALL) {
-                    mayWrite = true;
-                }
-            } else {
-                unusedUntilNanos = asked + TimeUnit.MILLISECONDS.toNanos(TRUSTED_MILLIS);
-            }
-            isAsking.set(false);
-        });
-    }
+        boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
+CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
+loading.thenCompose(loaded -> loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked)).whenComplete((done, fault) -> {
+if (fault != null) { LOG.debug("the use of buckets is not known: {}", fault.toString()); }
+isAsking.set(false); }); }
+
+private CompletionStage<Void> onUnused(Map<String, Long> loaded, boolean needsTime, long askedNanos) { unusedUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(TRUSTED_MILLIS); isTimed = needsTime;
+return readers == null ? CompletableFuture.completedStage(null) : readers.enter(loaded).thenApply(done -> null); }
+
+private CompletionStage<Void> onUsed(Map<String, Long> loaded, boolean needsTime) { hasBegun = true;
+if (loaded.getOrDefault(BOOKMARK, NONE) == KNOWN_TO_ALL) { mayWrite = true; }
+CompletionStage<Boolean> left = readers == null ? CompletableFuture.completedStage(true) : readers.leave(loaded);
+return left.thenAccept(allRead -> { if (allRead && !mayWrite && (hasWaited || !needsTime)) { onKnownToAll(); } }); }
 
     /** Makes {@link #mayWrite} true after a few seconds. Returns false if a gateway cannot read buckets. */
     boolean begin() {
-        if (!allRead.getAsBoolean()) {
+        if (!allSupport.test(Feature.BUCKETS)) {
             return false;
         }
         if (!isAnnouncing.getAndSet(true)) {
             change(NONE, ANNOUNCED).whenComplete((isFirst, fault) -> {
                 if (fault == null) {
                     hasBegun = true;
-                    scheduler.after(WAIT_MILLIS, this::onKnownToAll);
+                    scheduler.after(WAIT_MILLIS, () -> { hasWaited = true; poll(); });
                 } else {
                     LOG.warn("messages wait: the use of buckets cannot be stored: {}", fault.toString());
                     scheduler.after(POLL_MILLIS, () -> isAnnouncing.set(false));

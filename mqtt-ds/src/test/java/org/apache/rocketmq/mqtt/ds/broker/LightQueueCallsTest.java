@@ -179,7 +179,7 @@ final class LightQueueCallsTest {
 
     private LightQueue lightQueue() {
         BucketUse buckets =
-                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), () -> true, new DelayedTasks(), nanos::get);
+                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), nanos::get);
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

@@ -180,7 +180,7 @@ final class QueuePlacementTest {
     }
 
     private BucketUse gateway() {
-        BucketUse use = new BucketUse(metadata, () -> allRead, delayed, () -> nanos);
+        BucketUse use = new BucketUse(metadata, "n", null, feature -> allRead, delayed, () -> nanos);
         use.poll();
         return use;
     }
