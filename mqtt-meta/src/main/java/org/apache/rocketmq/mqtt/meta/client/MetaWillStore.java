@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
+import org.apache.rocketmq.mqtt.common.internal.FencedWills;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * so that the wills of a dead node do not delay the clients of this one. Safe for any thread; listeners are called one
  * at a time.
  */
-final class MetaWillStore implements WillStore, UntriedWills {
+final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
     private static final Logger LOG = LoggerFactory.getLogger(MetaWillStore.class);
 
     private static final long REPEAT_NANOS = 30_000_000_000L;
@@ -49,7 +53,8 @@ final class MetaWillStore implements WillStore, UntriedWills {
     private static final long GATHER_MILLIS = 250;
 
     private final MetaOperations meta;
-    private final String node;
+    private final Nodes nodes;
+private final String node;
     private final LongSupplier incarnation;
     private final Scheduler scheduler;
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
@@ -74,9 +79,9 @@ final class MetaWillStore implements WillStore, UntriedWills {
     /** The next page is read while fewer wills are being stored. */
     record Window(int wills, int pageBytes) {}
 
-    MetaWillStore(MetaOperations meta, String node, LongSupplier incarnation, Scheduler scheduler) {
+    MetaWillStore(MetaOperations meta, Nodes nodes, LongSupplier incarnation, Scheduler scheduler) {
         this.meta = meta;
-        this.node = node;
+        this.nodes = nodes; this.node = nodes.self();
         this.incarnation = incarnation;
         this.scheduler = scheduler;
     }
@@ -84,10 +89,7 @@ final class MetaWillStore implements WillStore, UntriedWills {
     @Override
     public void listen(Consumer<DueWill> listener) {
         listeners.add(listener);
-        synchronized (this) {
-            long longAgo = meta.host().nanos() - REPEAT_NANOS;
-            reportedAt.replaceAll((claim, at) -> longAgo);
-        }
+        reportAllAgain();
         query();
     }
 
@@ -149,7 +151,10 @@ final class MetaWillStore implements WillStore, UntriedWills {
         }
     }
 
-    /** Reports a will that a claim has returned. */
+    /** The wills of a run that has ended may be due to the next one, which must hear of them at once. */
+synchronized void reportAllAgain() { long longAgo = meta.host().nanos() - REPEAT_NANOS; reportedAt.replaceAll((claim, at) -> longAgo); }
+
+/** Reports a will that a claim has returned. */
     void report(DueWill will) {
         boolean unused = report(will, false);
     }
@@ -202,7 +207,13 @@ final class MetaWillStore implements WillStore, UntriedWills {
                 .thenApply(outcome -> null);
     }
 
-    private synchronized CompletionStage<Void> gather() {
+    @Override public boolean isFencing() { return nodes.allSupport(Feature.FLEETS); }
+
+@Override public CompletionStage<Void> discard(Claim claim) { return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null); }
+
+@Override public CompletionStage<Boolean> isDueHere(Claim claim) { return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch())).thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty()); }
+
+private synchronized CompletionStage<Void> gather() {
         CompletableFuture<Void> present = gathering;
         if (present != null) {
             return present;

@@ -83,7 +83,7 @@ public final class Metadata implements AutoCloseable {
         this.routePoller = new RoutePoller(transport, replica, lease, nodes, this::hasWills, report, scheduler, host);
         this.meta = new MetaOperations(
                 client, routePoller, new RouteBarrier(transport, leaseMillis, meters, scheduler), meters, host);
-        this.wills = new MetaWillStore(meta, node, lease::incarnation, scheduler);
+        this.wills = new MetaWillStore(meta, nodes, lease::incarnation, scheduler);
         this.routes = new MetaRouteTable(
                 meta, replica, lease, node, timing.routeGrace().toMillis(), scheduler);
         this.sessions = new MetaSessionStore(meta, nodes, lease, routes, wills::report, scheduler);
@@ -160,7 +160,7 @@ public final class Metadata implements AutoCloseable {
 
     private void joinedAgain() {
         sessions.lost();
-        routes.addAllAgain();
+        routes.addAllAgain(); wills.reportAllAgain();
     }
 
     private void hasWills() {

@@ -109,7 +109,10 @@ public sealed interface Command {
     /** Marks a live claim as drained. Has no effect on other claims. */
     record DelayWill(Claim claim, long millis) implements Command {}
 
-    /** The due will of a claim was stored as a message. */
+    /** Deletes the will of a claim, whether that is live, waits for its delay or is due. */
+record DiscardWill(Claim claim) implements Command {}
+
+/** The due will of a claim was stored as a message. */
     record WillPublished(Claim claim) implements Command {}
 
     /** Sets or (with an empty payload) removes a retained message without a check. Not sent any more. */

@@ -80,7 +80,10 @@ public sealed interface Query {
     record DueWills(String node, long incarnation, long afterEpoch, int maxBytes, boolean hasProperties)
             implements Query {}
 
-    /** Returns {@link Answer.StatusCounts}. */
+    /** Returns an {@link Answer.WillPage}, which is empty unless the will is due to this run of the node. */
+record FindDueWill(String node, long incarnation, long epoch) implements Query {}
+
+/** Returns {@link Answer.StatusCounts}. */
     record Status() implements Query {}
 
     /**

@@ -183,7 +183,7 @@ record NodeRows(StateTransaction transaction, SessionRows sessions, NodeRemains 
         dead.keySet().forEach(node -> end(node, newNode(living)));
         useCommonFeatures(living);
         sessions.onTime(CLAIMS_PER_ENTRY, newNode(living));
-        senders.deleteOld();
+        senders.deleteOld(living.values());
         remains.step(newNode(living));
         boolean hasPartsLeft = sessions.states().parts().deleteSome();
         return transaction.head.ending.isEmpty() && !hasPartsLeft ? Result.DONE : new Result.StillEnding();

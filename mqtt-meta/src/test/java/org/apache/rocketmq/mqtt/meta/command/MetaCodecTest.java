@@ -135,7 +135,7 @@ final class MetaCodecTest {
                 new Query.ListAccess("user", "a", "ab", 9),
                 new Query.ReadAccessLog(-1),
                 new Query.ListQuotas(null, "31", 5),
-                new Query.QuotaRefusals(),
+                new Query.QuotaRefusals(), new Query.FindDueWill("n", 1, 7),
                 new Query.FindClient(new ClientId("é"), false),
                 new Query.FindClient(new ClientId("é"), true),
                 new Query.RouteChanges("n", -5, -1, 1, null, -1, true),
@@ -290,7 +290,7 @@ final class MetaCodecTest {
 
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt, 99)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("command tag: 99 (expected: 1..36)");
+                .hasMessage("command tag: 99 (expected: 1..37)");
         assertThatThrownBy(() -> MetaCodec.ENTRY.decode(changed(entry, tagAt + 1, 2)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("command 11 version: 2 (expected: 1..1)");
@@ -298,7 +298,7 @@ final class MetaCodecTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("entry version: 7 (expected: 1..1)");
         assertThatThrownBy(() -> MetaCodec.QUERY.decode(new byte[] {77, 1}))
-                .hasMessage("query tag: 77 (expected: 1..17)");
+                .hasMessage("query tag: 77 (expected: 1..18)");
         assertThatThrownBy(() -> MetaCodec.ANSWER.decode(new byte[] {0, 1}))
                 .hasMessage("answer tag: 0 (expected: 1..15)");
         assertThatThrownBy(() -> MetaCodec.REPLY.decode(new byte[] {1, 0, 1, 99}))
