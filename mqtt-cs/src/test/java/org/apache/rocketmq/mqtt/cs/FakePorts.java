@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
 import org.apache.rocketmq.mqtt.common.internal.DevicePorts;
 import org.apache.rocketmq.mqtt.common.internal.DrainedWills;
+import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.LoginAttempt;
 import org.apache.rocketmq.mqtt.common.internal.MemoryBudget;
 import org.apache.rocketmq.mqtt.common.internal.QueuingAuthenticator;
@@ -110,6 +111,11 @@ public final class FakePorts {
     public final PortControl logins = new PortControl();
     /** Clients with a will that is due, and that no gateway has tried to store yet. */
     public final Set<ClientId> untriedWills = ConcurrentHashMap.newKeySet();
+
+    public volatile boolean fencesWills;
+
+    /** The clients whose wills are discarded, or due to another node. */
+    public final Set<ClientId> foreignWills = ConcurrentHashMap.newKeySet();
 
     public boolean canPark = true;
 
@@ -263,7 +269,25 @@ public final class FakePorts {
         }
     }
 
-    private final class GatedWills implements WillStore, UntriedWills {
+    private final class GatedWills implements WillStore, UntriedWills, FencedWills {
+        @Override
+        public boolean isFencing() {
+            return fencesWills;
+        }
+
+        @Override
+        public CompletionStage<Void> discard(Claim claim) {
+            return releases.pass(() -> {
+                foreignWills.add(claim.client());
+                return CompletableFuture.completedStage(null);
+            });
+        }
+
+        @Override
+        public CompletionStage<Boolean> isDueHere(Claim claim) {
+            return CompletableFuture.completedStage(!foreignWills.contains(claim.client()));
+        }
+
         @Override
         public boolean takeFirstAttempt(DueWill will) {
             return untriedWills.remove(will.claim().client());

@@ -217,7 +217,13 @@ public final class DataServer implements AutoCloseable {
                 meters);
         queues = new QueueDirectory(routes, settings.hasPrivateP2p());
         RecentBursts bursts = new RecentBursts();
-        buckets = new BucketUse(bookmarks, gateways.nodes().self(), routes instanceof RouteCopy runs ? runs : null, gateways.nodes()::allSupport, scheduler, host::nanos);
+        buckets = new BucketUse(
+                bookmarks,
+                gateways.nodes().self(),
+                routes instanceof RouteCopy runs ? runs : null,
+                gateways.nodes()::allSupport,
+                scheduler,
+                host::nanos);
         QueuePlacement placement = new QueuePlacement(
                 cluster::lightQueueRoom,
                 cluster::onLightQueueUse,

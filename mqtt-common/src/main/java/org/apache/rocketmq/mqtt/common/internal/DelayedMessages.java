@@ -38,17 +38,6 @@ public record DelayedMessages(
         implements Delays, TimetableWorker.Work {
     public static final String TIMETABLE = "delayed";
 
-    private record DueAttempt(String key, boolean mayBeStored, long receivedAt, BooleanSupplier sure)
-            implements PublishStore.Attempt {
-        @Override
-        public boolean getAsBoolean() {
-            return sure.getAsBoolean();
-        }
-
-        @Override
-        public void finished() {}
-    }
-
     @Override
     public CompletionStage<Void> add(Message message, String key, boolean mayBePublished, @Nullable Person author) {
         String fault = SpecialTopics.faultOf(message.topic(), host);
@@ -97,6 +86,6 @@ public record DelayedMessages(
         return store.store(
                 entry.message(),
                 new Origin.Backend(entry.dueAtMillis(), entry.mayBeDone()),
-                new DueAttempt(entry.key(), entry.mayBeDone(), pauses.now(), sure));
+                new LeasedAttempt(entry.key(), entry.mayBeDone(), pauses.now(), sure));
     }
 }

@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.internal;
 
-import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import java.util.concurrent.CompletionStage;
+import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
+
 /** A store of wills that decides whether a node may still publish one. Safe for any thread; stages fail with RETRY. */
 public interface FencedWills {
 
-/** False during an upgrade from a release without the other methods. */
-boolean isFencing();
+    /** False during an upgrade from a release without the other methods. */
+    boolean isFencing();
 
-/** Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. */
-CompletionStage<Void> discard(Claim claim);
+    /** Deletes the will of a claim, also if it has become due. Call this after a DISCONNECT [MQTT-3.14.4-3]. */
+    CompletionStage<Void> discard(Claim claim);
 
-/** False if the will was discarded or published before this call, or is due to another node or run. */
-CompletionStage<Boolean> isDueHere(Claim claim); }
+    /** False if the will was discarded or published before this call, or is due to another node or run. */
+    CompletionStage<Boolean> isDueHere(Claim claim);
+}

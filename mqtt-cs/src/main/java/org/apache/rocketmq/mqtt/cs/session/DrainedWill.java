@@ -21,8 +21,7 @@ import org.slf4j.LoggerFactory;
 final class DrainedWill {
     private static final Logger LOG = LoggerFactory.getLogger(DrainedWill.class);
 
-    /** A gateway must also stop while the metadata does not answer. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
+    private static final long LEASE_CHECK_MILLIS = 250;
 
     private static final Backoff PAUSES = new Backoff(200, 1_000);
 
@@ -50,7 +49,16 @@ final class DrainedWill {
                     LOG.warn("client={} its will is not delayed", claim.client(), fault);
                     return null;
                 }));
-        Future<?> timer = loop.schedule(() -> will.stopWaiting(close), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        // A gateway must also stop without the metadata. Its wills then become due with its lease, as after a crash.
+        Future<?> timer = loop.scheduleWithFixedDelay(
+                () -> {
+                    if (!node.ports().nodes().isLeaseSure()) {
+                        will.stopWaiting(close);
+                    }
+                },
+                LEASE_CHECK_MILLIS,
+                LEASE_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
         CompletionStage<Void> unused = will.stored.thenRunAsync(
                 () -> {
                     timer.cancel(false);

@@ -258,7 +258,8 @@ public final class SessionOwnership {
         ConnectionSlot registered = node.registry().register(claimed.claim(), owner, elsewhere.thenAccept(last -> {}));
         slot = registered;
         if (ended || registered == null) {
-            publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));
+            CompletionStage<Void> unused =
+                    publishWillOfLastConnection(claimed, othersClosed().thenCompose(closed -> elsewhere));
             if (ended) {
                 releaseUnused(claimed.claim());
             } else {
@@ -269,13 +270,15 @@ public final class SessionOwnership {
         CompletionStage<List<SessionChange>> changes = inherited;
         PortCall.call(
                 owner,
-                () -> registered.othersClosed.thenCompose(closed -> {
-                    publishWillOfLastConnection(claimed, elsewhere);
-                    // the will must be stored before the messages that the client publishes now
-                    return node.wills()
-                            .stored(client, loop, node.settings().takeoverTimeout())
-                            .thenCompose(stored -> changes);
-                }),
+                () -> registered
+                        .othersClosed
+                        .thenCompose(closed -> publishWillOfLastConnection(claimed, elsewhere))
+                        .thenCompose(decided -> {
+                            // the will must be stored before the messages that the client publishes now
+                            return node.wills()
+                                    .stored(client, loop, node.settings().takeoverTimeout())
+                                    .thenCompose(stored -> changes);
+                        }),
                 last -> {
                     if (!ended) {
                         inherited = NO_CHANGES; // frees the memory
@@ -318,16 +321,17 @@ public final class SessionOwnership {
      * The metadata knows of no DISCONNECT of the last connection [MQTT-3.1.2-8], but its gateway may [MQTT-3.14.4-3]. Only
      * this claim has made its will due.
      */
-    private void publishWillOfLastConnection(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
+    private CompletionStage<Void> publishWillOfLastConnection(Claimed claimed, CompletionStage<LastChanges> elsewhere) {
         DueWill due = claimed.overtaken();
-        if (due != null) {
-            CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
-                if (last.disconnected() == due.claim().epoch()) {
-                    node.wills().discard(due.claim(), loop);
-                }
-            });
-            CompletionStage<Void> unused = node.wills().publishEnded(due, closed, loop);
+        if (due == null) {
+            return CompletableFuture.completedStage(null);
         }
+        CompletionStage<Void> closed = elsewhere.thenAccept(last -> {
+            if (last.disconnected() == due.claim().epoch()) {
+                node.wills().discard(due.claim(), loop);
+            }
+        });
+        return node.wills().publishOvertaken(due, closed, loop);
     }
 
     private void failed(Throwable fault, Consumer<Throwable> onFailure) {

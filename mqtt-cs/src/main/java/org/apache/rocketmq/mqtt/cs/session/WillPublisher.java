@@ -10,11 +10,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
+import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.FirstWillAttempt;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.internal.LeasedAttempt;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore;
 import org.apache.rocketmq.mqtt.common.internal.PublishStore.Attempt;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
@@ -47,6 +50,8 @@ public final class WillPublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(WillPublisher.class);
     private static final Backoff PAUSES = new Backoff(200, 10_000);
+
+    /** Only with a store that cannot discard a will. */
     private static final Duration DISCARD_MEMORY = Duration.ofSeconds(10);
 
     private final Host host;
@@ -64,7 +69,7 @@ public final class WillPublisher {
     /** Completes for each client when none of its wills is being stored. */
     private final Map<ClientId, CompletableFuture<Void>> unstored = new ConcurrentHashMap<>();
 
-    /** The epoch of each client whose connection had a will and ended with DISCONNECT a short time ago. */
+    /** The epoch of each client whose connection had a will and ended with DISCONNECT, until the store knows that. */
     private final Map<ClientId, Long> discarded = new ConcurrentHashMap<>();
 
     /** Other nodes get the wills that were due to this one when it loses its lease. */
@@ -95,19 +100,41 @@ public final class WillPublisher {
 
     /** Publishes the will of a connection that has just ended here [MQTT-3.1.2-8]. */
     CompletionStage<Void> publishEnded(DueWill will, EventExecutor loop) {
-        return publishEnded(will, CompletableFuture.completedStage(null), loop);
+        return publish(will, () -> storeEnded(will, loop), loop);
     }
 
     /**
      * Publishes the will of a connection that is taken over.
      *
      * @param closed completes when the connection is closed; until then it may discard the will. Never fails
+     * @return completes when the will is on its way to the store, or is not published here
      */
-    CompletionStage<Void> publishEnded(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
-        return publish(will, () -> closed.thenCompose(done -> storeEnded(will, loop)), loop);
+    CompletionStage<Void> publishOvertaken(DueWill will, CompletionStage<Void> closed, EventExecutor loop) {
+        CompletionStage<Boolean> isDue = closed.thenCompose(done -> Retry.on(loop, PAUSES)
+                .run(failures ->
+                        isDiscarded(will) ? CompletableFuture.completedStage(fence() == null) : isDueHere(will)));
+        CompletionStage<Void> unused = publish(
+                will,
+                () -> isDue.thenCompose(
+                        here -> here ? storeEnded(will, loop) : CompletableFuture.completedStage(false)),
+                loop);
+        return isDue.thenApply(here -> null);
     }
 
-    private CompletionStage<Void> storeEnded(DueWill will, EventExecutor loop) {
+    private @Nullable FencedWills fence() {
+        return due instanceof FencedWills fenced && fenced.isFencing() ? fenced : null;
+    }
+
+    private CompletionStage<Boolean> isDueHere(DueWill will) {
+        FencedWills fence = fence();
+        return fence == null ? CompletableFuture.completedStage(true) : fence.isDueHere(will.claim());
+    }
+
+    private boolean isDiscarded(DueWill will) {
+        return discardedEpoch(will.claim().client()) == will.claim().epoch();
+    }
+
+    private CompletionStage<Boolean> storeEnded(DueWill will, EventExecutor loop) {
         boolean mayBeStored = !nodes.isLeaseSure(); // with a valid lease, no other node can have published it
         return store(will, failures -> attempt(will, mayBeStored || failures > 0), loop);
     }
@@ -117,16 +144,21 @@ public final class WillPublisher {
      * then becomes due, and must not be published [MQTT-3.14.4-3].
      */
     void discard(Claim claim, EventExecutor loop) {
-        if (!loop.isShuttingDown()) {
-            discarded.merge(claim.client(), claim.epoch(), Math::max);
-            Future<?> unused = loop.schedule(
-                    () -> discarded.remove(claim.client(), claim.epoch()),
-                    DISCARD_MEMORY.toMillis(),
-                    TimeUnit.MILLISECONDS);
+        if (loop.isShuttingDown()) {
+            return;
+        }
+        discarded.merge(claim.client(), claim.epoch(), Math::max);
+        Runnable forget = () -> discarded.remove(claim.client(), claim.epoch());
+        FencedWills fence = fence();
+        if (fence == null) {
+            Future<?> unused = loop.schedule(forget, DISCARD_MEMORY.toMillis(), TimeUnit.MILLISECONDS);
+        } else {
+            CompletionStage<Void> unused =
+                    Retry.on(loop, PAUSES).run(failures -> fence.discard(claim)).thenRun(forget);
         }
     }
 
-    /** The epoch of the last {@link #discard} of a client; 0 if there was none a short time ago. */
+    /** The epoch of the last {@link #discard} of a client; 0 if the store knows of it. */
     long discardedEpoch(ClientId client) {
         return discarded.getOrDefault(client, 0L);
     }
@@ -142,7 +174,8 @@ public final class WillPublisher {
     }
 
     /** Completes when the will is stored, or can never be, and that is reported. Concurrent calls share one attempt. */
-    private CompletionStage<Void> publish(DueWill will, Supplier<CompletionStage<Void>> storing, EventExecutor loop) {
+    private CompletionStage<Void> publish(
+            DueWill will, Supplier<CompletionStage<Boolean>> storing, EventExecutor loop) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         CompletableFuture<Void> stored = new CompletableFuture<>();
         addUnstored(will.claim().client(), stored); // before other threads see the will in the next map
@@ -157,7 +190,9 @@ public final class WillPublisher {
                         () -> PortCall.invoke(storing)
                                 .whenComplete((nothing, fault) -> stored.complete(null))
                                 // otherwise it would be published again after the death of this node
-                                .thenCompose(nothing -> Retry.on(loop, PAUSES).run(failures -> due.published(will))))
+                                .thenCompose(isOwn -> isOwn
+                                        ? Retry.on(loop, PAUSES).run(failures -> due.published(will))
+                                        : CompletableFuture.completedStage(null)))
                 .whenComplete((nothing, fault) -> {
                     publishing.remove(will.claim(), done);
                     if (fault == null) {
@@ -192,27 +227,30 @@ public final class WillPublisher {
 
     /** A will that waits for a burst is not asked for its permission, so the node may have a new lease by then. */
     private Attempt firstAttempt(DueWill will) {
+        return new FirstWillAttempt(will.key(), pauses.now(), presentLease());
+    }
+
+    private BooleanSupplier presentLease() {
         int losses = leaseLosses.get();
-        return new FirstWillAttempt(will.key(), pauses.now(), () -> nodes.isLeaseSure() && leaseLosses.get() == losses);
+        return () -> nodes.isLeaseSure() && leaseLosses.get() == losses;
     }
 
     private Attempt attempt(DueWill will, boolean mayBeStored) {
-        return new PublishPermit().attempt(will.key(), mayBeStored, pauses.now());
+        return new LeasedAttempt(will.key(), mayBeStored, pauses.now(), fence() == null ? () -> true : presentLease());
     }
 
-    /** @param attempts gets the number of failed attempts */
-    private CompletionStage<Void> store(DueWill will, IntFunction<Attempt> attempts, EventExecutor loop) {
-        if (discardedEpoch(will.claim().client()) == will.claim().epoch()) {
-            return CompletableFuture.completedStage(null);
+    /**
+     * @param attempts gets the number of failed attempts
+     * @return false if the will is not due to this node any longer
+     */
+    private CompletionStage<Boolean> store(DueWill will, IntFunction<Attempt> attempts, EventExecutor loop) {
+        if (isDiscarded(will)) {
+            return CompletableFuture.completedStage(true);
         }
         Message message = will.will().message(will.claim().client(), host.millis());
-        Origin origin = new Origin.OfWill(will.claim());
+
         return Retry.on(loop, PAUSES)
-                .run(failures -> isAllowed(will.author(), message)
-                        .thenCompose(isAllowed -> isAllowed
-                                ? store.store(message, origin, attempts.apply(failures), null, will.author())
-                                : CompletableFuture.<Void>completedStage(null))
-                        .exceptionallyCompose(WillPublisher::retryIfUnwanted))
+                .run(failures -> storeIfDue(will, message, attempts.apply(failures)))
                 .exceptionallyCompose(fault -> {
                     if (GatewayException.of(fault).category() == Category.RETRY) {
                         return CompletableFuture.failedStage(fault); // this node stops, and another one publishes it
@@ -223,15 +261,27 @@ public final class WillPublisher {
                             will.key(),
                             will.will().topic(),
                             fault);
-                    return CompletableFuture.completedStage(null);
+                    return CompletableFuture.completedStage(true);
                 });
+    }
+
+    private CompletionStage<Boolean> storeIfDue(DueWill will, Message message, Attempt attempt) {
+        CompletionStage<Boolean> isDue =
+                attempt.mayBeStored() ? isDueHere(will) : CompletableFuture.completedStage(true);
+        return isDue.thenCompose(
+                        here -> here ? isAllowed(will.author(), message) : CompletableFuture.completedStage(false))
+                .thenCompose(isAllowed -> isAllowed
+                        ? store.store(message, new Origin.OfWill(will.claim()), attempt, null, will.author())
+                        : CompletableFuture.<Void>completedStage(null))
+                .exceptionallyCompose(WillPublisher::retryIfUnwanted)
+                .thenCompose(done -> isDue);
     }
 
     private CompletionStage<Boolean> isAllowed(@Nullable Person author, Message message) {
         return author == null ? CompletableFuture.completedStage(true) : rights.mayPublishWill(author, message);
     }
 
-    /** A first attempt has lost its permission. The next one searches for the will. */
+    /** An attempt has lost its permission. The next one searches for the will. */
     private static CompletionStage<Void> retryIfUnwanted(Throwable fault) {
         return CompletableFuture.failedStage(
                 GatewayException.of(fault).category() == Category.UNWANTED

@@ -65,10 +65,13 @@ final class DrainedWillTest {
     }
 
     @Test
-    void closesDuringAnOutageOfTheMetadataAndStillDelaysTheWill() {
+    void closesWithoutASureLeaseAndStillDelaysTheWill() {
         fakes.writes.breakDown();
         device.fire(EndRequest.STOP);
-        gateway.pass(Duration.ofSeconds(2));
+        gateway.pass(Duration.ofSeconds(3));
+        assertThat(device.isOpen()).isTrue();
+        fakes.member.leaseIsSure(false);
+        gateway.pass(Duration.ofSeconds(1));
         assertThat(device.isOpen()).isFalse();
 
         fakes.writes.repair();

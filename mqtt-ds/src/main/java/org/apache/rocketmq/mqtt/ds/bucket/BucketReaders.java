@@ -1,43 +1,73 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.TreeMap;
+
 /**
  * The gateways that do not read buckets. Each has a bookmark with its run, which it can only set while buckets are unused.
  * Thread-safe.
  */
 final class BucketReaders {
 
-private static final String PREFIX = BucketUse.BOOKMARK + "/not-by/";
+    private static final String PREFIX = BucketUse.BOOKMARK + "/not-by/";
 
-private final Bookmarks bookmarks;
-private final String own;
-private final RouteCopy runs;
+    private final Bookmarks bookmarks;
+    private final String own;
+    private final RouteCopy runs;
 
-private volatile long listedRun = RouteCopy.NO_RUN;
+    private volatile long listedRun = RouteCopy.NO_RUN;
 
-BucketReaders(Bookmarks bookmarks, String node, RouteCopy runs) { this.bookmarks = bookmarks; this.own = PREFIX + node; this.runs = runs; }
+    BucketReaders(Bookmarks bookmarks, String node, RouteCopy runs) {
+        this.bookmarks = bookmarks;
+        this.own = PREFIX + node;
+        this.runs = runs;
+    }
 
-/** Whether a sender would wait for this gateway. */
-boolean isListed() { return listedRun != RouteCopy.NO_RUN && runs.hasAllFilters() && runs.run() == listedRun; }
+    /** Whether a sender would wait for this gateway. */
+    boolean isListed() {
+        return listedRun != RouteCopy.NO_RUN && runs.hasAllFilters() && runs.run() == listedRun;
+    }
 
-/** Lists the present run of this gateway, unless buckets are used by now. */
-CompletionStage<?> enter(Map<String, Long> loaded) { long run = runs.run();
-if (run == listedRun || run == RouteCopy.NO_RUN) { return CompletableFuture.completedStage(null); }
-return bookmarks.saveIf(Map.of(BucketUse.BOOKMARK, BucketUse.NONE), Map.of(own, run)).thenCompose(isUnused -> { listedRun = isUnused ? run : RouteCopy.NO_RUN; return removeEnded(loaded); }); }
+    /** Lists the present run of this gateway, unless buckets are used by now. */
+    CompletionStage<?> enter(Map<String, Long> loaded) {
+        long run = runs.run();
+        if (run == listedRun || run == RouteCopy.NO_RUN) {
+            return CompletableFuture.completedStage(null);
+        }
+        return bookmarks
+                .saveIf(Map.of(BucketUse.BOOKMARK, BucketUse.NONE), Map.of(own, run))
+                .thenCompose(isUnused -> {
+                    listedRun = isUnused ? run : RouteCopy.NO_RUN;
+                    return removeEnded(loaded);
+                });
+    }
 
-/** For a gateway that reads buckets. Returns whether all others do, or have lost their lease. */
-CompletionStage<Boolean> leave(Map<String, Long> loaded) { Long run = loaded.get(own);
-return run == null ? removeEnded(loaded) : remove(own, run).thenCompose(removed -> removeEnded(loaded)); }
+    /** For a gateway that reads buckets. Returns whether all others do, or have lost their lease. */
+    CompletionStage<Boolean> leave(Map<String, Long> loaded) {
+        Long run = loaded.get(own);
+        return run == null ? removeEnded(loaded) : remove(own, run).thenCompose(removed -> removeEnded(loaded));
+    }
 
-private CompletionStage<Boolean> removeEnded(Map<String, Long> loaded) { CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
-for (Map.Entry<String, Long> listed : new TreeMap<>(loaded).entrySet()) { String name = listed.getKey();
-if (name.startsWith(PREFIX) && !name.equals(own)) { all = runs.hasEnded(name.substring(PREFIX.length()), listed.getValue()).thenCompose(hasEnded -> hasEnded ? remove(name, listed.getValue()) : CompletableFuture.completedStage(false)).thenCombine(all, Boolean::logicalAnd); } }
-return all; }
+    private CompletionStage<Boolean> removeEnded(Map<String, Long> loaded) {
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
+        for (Map.Entry<String, Long> listed : new TreeMap<>(loaded).entrySet()) {
+            String name = listed.getKey();
+            if (name.startsWith(PREFIX) && !name.equals(own)) {
+                all = runs.hasEnded(name.substring(PREFIX.length()), listed.getValue())
+                        .thenCompose(hasEnded ->
+                                hasEnded ? remove(name, listed.getValue()) : CompletableFuture.completedStage(false))
+                        .thenCombine(all, Boolean::logicalAnd);
+            }
+        }
+        return all;
+    }
 
-private CompletionStage<Boolean> remove(String name, long run) { return bookmarks.saveIf(Map.of(name, run), Map.of(name, BucketUse.NONE)); } }
+    private CompletionStage<Boolean> remove(String name, long run) {
+        return bookmarks.saveIf(Map.of(name, run), Map.of(name, BucketUse.NONE));
+    }
+}

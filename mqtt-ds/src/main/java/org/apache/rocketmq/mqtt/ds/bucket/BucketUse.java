@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
-import java.util.function.Predicate;
-import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
-import java.util.concurrent.CompletableFuture;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.port.Bookmarks;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler.RepeatingTask;
 import org.jspecify.annotations.Nullable;
@@ -44,20 +43,29 @@ public final class BucketUse implements AutoCloseable {
 
     private final Bookmarks bookmarks;
     private final Predicate<Feature> allSupport;
-private final @Nullable BucketReaders readers;
+    private final @Nullable BucketReaders readers;
     private final Scheduler scheduler;
     private final LongSupplier nanoClock;
     private final AtomicBoolean isAsking = new AtomicBoolean();
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile long unusedUntilNanos;
     private volatile boolean isTimed = true;
-private volatile boolean hasWaited;
-private volatile boolean hasBegun;
+    private volatile boolean hasWaited;
+    private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
 
     /** @param runs null if the store does not tell which runs of gateways have ended */
-public BucketUse(Bookmarks bookmarks, String node, @Nullable RouteCopy runs, Predicate<Feature> allSupport, Scheduler scheduler, LongSupplier nanoClock) { this.bookmarks = bookmarks; this.allSupport = allSupport; this.readers = runs == null ? null : new BucketReaders(bookmarks, node, runs);
+    public BucketUse(
+            Bookmarks bookmarks,
+            String node,
+            @Nullable RouteCopy runs,
+            Predicate<Feature> allSupport,
+            Scheduler scheduler,
+            LongSupplier nanoClock) {
+        this.bookmarks = bookmarks;
+        this.allSupport = allSupport;
+        this.readers = runs == null ? null : new BucketReaders(bookmarks, node, runs);
         this.scheduler = scheduler;
         this.nanoClock = nanoClock;
         this.unusedUntilNanos = nanoClock.getAsLong();
@@ -70,7 +78,9 @@ public BucketUse(Bookmarks bookmarks, String node, @Nullable RouteCopy runs, Pre
 
     /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
-        return (readers == null || readers.isListed()) && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0) && !hasBegun;
+        return (readers == null || readers.isListed())
+                && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0)
+                && !hasBegun;
     }
 
     /** Whether a gateway is known to use buckets, or to be about to. */
@@ -89,18 +99,38 @@ public BucketUse(Bookmarks bookmarks, String node, @Nullable RouteCopy runs, Pre
         }
         long asked = nanoClock.getAsLong();
         boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
-CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
-loading.thenCompose(loaded -> loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked)).whenComplete((done, fault) -> {
-if (fault != null) { LOG.debug("the use of buckets is not known: {}", fault.toString()); }
-isAsking.set(false); }); }
+        CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
+        loading.thenCompose(loaded ->
+                        loaded.containsKey(BOOKMARK) ? onUsed(loaded, needsTime) : onUnused(loaded, needsTime, asked))
+                .whenComplete((done, fault) -> {
+                    if (fault != null) {
+                        LOG.debug("the use of buckets is not known: {}", fault.toString());
+                    }
+                    isAsking.set(false);
+                });
+    }
 
-private CompletionStage<Void> onUnused(Map<String, Long> loaded, boolean needsTime, long askedNanos) { unusedUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(TRUSTED_MILLIS); isTimed = needsTime;
-return readers == null ? CompletableFuture.completedStage(null) : readers.enter(loaded).thenApply(done -> null); }
+    private CompletionStage<Void> onUnused(Map<String, Long> loaded, boolean needsTime, long askedNanos) {
+        unusedUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(TRUSTED_MILLIS);
+        isTimed = needsTime;
+        return readers == null
+                ? CompletableFuture.completedStage(null)
+                : readers.enter(loaded).thenApply(done -> null);
+    }
 
-private CompletionStage<Void> onUsed(Map<String, Long> loaded, boolean needsTime) { hasBegun = true;
-if (loaded.getOrDefault(BOOKMARK, NONE) == KNOWN_TO_ALL) { mayWrite = true; }
-CompletionStage<Boolean> left = readers == null ? CompletableFuture.completedStage(true) : readers.leave(loaded);
-return left.thenAccept(allRead -> { if (allRead && !mayWrite && (hasWaited || !needsTime)) { onKnownToAll(); } }); }
+    private CompletionStage<Void> onUsed(Map<String, Long> loaded, boolean needsTime) {
+        hasBegun = true;
+        if (loaded.getOrDefault(BOOKMARK, NONE) == KNOWN_TO_ALL) {
+            mayWrite = true;
+        }
+        CompletionStage<Boolean> left =
+                readers == null ? CompletableFuture.completedStage(true) : readers.leave(loaded);
+        return left.thenAccept(allRead -> {
+            if (allRead && !mayWrite && (hasWaited || !needsTime)) {
+                onKnownToAll();
+            }
+        });
+    }
 
     /** Makes {@link #mayWrite} true after a few seconds. Returns false if a gateway cannot read buckets. */
     boolean begin() {
@@ -111,7 +141,10 @@ return left.thenAccept(allRead -> { if (allRead && !mayWrite && (hasWaited || !n
             change(NONE, ANNOUNCED).whenComplete((isFirst, fault) -> {
                 if (fault == null) {
                     hasBegun = true;
-                    scheduler.after(WAIT_MILLIS, () -> { hasWaited = true; poll(); });
+                    scheduler.after(WAIT_MILLIS, () -> {
+                        hasWaited = true;
+                        poll();
+                    });
                 } else {
                     LOG.warn("messages wait: the use of buckets cannot be stored: {}", fault.toString());
                     scheduler.after(POLL_MILLIS, () -> isAnnouncing.set(false));

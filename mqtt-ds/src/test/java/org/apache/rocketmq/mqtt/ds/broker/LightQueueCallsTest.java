@@ -178,8 +178,8 @@ final class LightQueueCallsTest {
     }
 
     private LightQueue lightQueue() {
-        BucketUse buckets =
-                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), nanos::get);
+        BucketUse buckets = new BucketUse(
+                new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), nanos::get);
         buckets.poll();
         return new LightQueue(calls, buckets, broker, new QueueName(QUEUE), (queue, offset, response) -> {});
     }

@@ -18,8 +18,8 @@ public final class Buckets {
 
     /** Its clock stands still, so it stays sure. */
     public static BucketUse unused() {
-        BucketUse use =
-                new BucketUse(new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), () -> 0);
+        BucketUse use = new BucketUse(
+                new InMemoryMetadata(new InMemoryRoutes()), "n", null, feature -> true, new DelayedTasks(), () -> 0);
         use.poll();
         return use;
     }

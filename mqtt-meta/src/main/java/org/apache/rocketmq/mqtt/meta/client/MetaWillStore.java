@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.client;
 
-import org.apache.rocketmq.mqtt.common.internal.FencedWills;
-import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
-import org.apache.rocketmq.mqtt.common.port.Nodes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,10 +11,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apache.rocketmq.mqtt.common.internal.FencedWills;
 import org.apache.rocketmq.mqtt.common.internal.UntriedWills;
+import org.apache.rocketmq.mqtt.common.port.Nodes;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
 import org.apache.rocketmq.mqtt.common.port.WillStore;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
+import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -54,7 +54,7 @@ final class MetaWillStore implements WillStore, UntriedWills, FencedWills {
 
     private final MetaOperations meta;
     private final Nodes nodes;
-private final String node;
+    private final String node;
     private final LongSupplier incarnation;
     private final Scheduler scheduler;
     private final List<Consumer<DueWill>> listeners = new CopyOnWriteArrayList<>();
@@ -81,7 +81,8 @@ private final String node;
 
     MetaWillStore(MetaOperations meta, Nodes nodes, LongSupplier incarnation, Scheduler scheduler) {
         this.meta = meta;
-        this.nodes = nodes; this.node = nodes.self();
+        this.nodes = nodes;
+        this.node = nodes.self();
         this.incarnation = incarnation;
         this.scheduler = scheduler;
     }
@@ -152,9 +153,12 @@ private final String node;
     }
 
     /** The wills of a run that has ended may be due to the next one, which must hear of them at once. */
-synchronized void reportAllAgain() { long longAgo = meta.host().nanos() - REPEAT_NANOS; reportedAt.replaceAll((claim, at) -> longAgo); }
+    synchronized void reportAllAgain() {
+        long longAgo = meta.host().nanos() - REPEAT_NANOS;
+        reportedAt.replaceAll((claim, at) -> longAgo);
+    }
 
-/** Reports a will that a claim has returned. */
+    /** Reports a will that a claim has returned. */
     void report(DueWill will) {
         boolean unused = report(will, false);
     }
@@ -207,13 +211,23 @@ synchronized void reportAllAgain() { long longAgo = meta.host().nanos() - REPEAT
                 .thenApply(outcome -> null);
     }
 
-    @Override public boolean isFencing() { return nodes.allSupport(Feature.FLEETS); }
+    @Override
+    public boolean isFencing() {
+        return nodes.allSupport(Feature.FLEETS);
+    }
 
-@Override public CompletionStage<Void> discard(Claim claim) { return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null); }
+    @Override
+    public CompletionStage<Void> discard(Claim claim) {
+        return meta.done(new Command.DiscardWill(claim), Category.RETRY).thenApply(outcome -> null);
+    }
 
-@Override public CompletionStage<Boolean> isDueHere(Claim claim) { return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch())).thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty()); }
+    @Override
+    public CompletionStage<Boolean> isDueHere(Claim claim) {
+        return meta.ask(new Query.FindDueWill(node, incarnation.getAsLong(), claim.epoch()))
+                .thenApply(answer -> !((Answer.WillPage) answer).wills().isEmpty());
+    }
 
-private synchronized CompletionStage<Void> gather() {
+    private synchronized CompletionStage<Void> gather() {
         CompletableFuture<Void> present = gathering;
         if (present != null) {
             return present;

@@ -160,7 +160,8 @@ public final class Metadata implements AutoCloseable {
 
     private void joinedAgain() {
         sessions.lost();
-        routes.addAllAgain(); wills.reportAllAgain();
+        routes.addAllAgain();
+        wills.reportAllAgain();
     }
 
     private void hasWills() {

@@ -110,9 +110,9 @@ public sealed interface Command {
     record DelayWill(Claim claim, long millis) implements Command {}
 
     /** Deletes the will of a claim, whether that is live, waits for its delay or is due. */
-record DiscardWill(Claim claim) implements Command {}
+    record DiscardWill(Claim claim) implements Command {}
 
-/** The due will of a claim was stored as a message. */
+    /** The due will of a claim was stored as a message. */
     record WillPublished(Claim claim) implements Command {}
 
     /** Sets or (with an empty payload) removes a retained message without a check. Not sent any more. */

@@ -201,7 +201,8 @@ public final class MetaCodec {
                     record(AccessStore.Edit.class, TEXT, TEXT.optional(), I64).list())
             .add(34, Command.SetQuota.class, TEXT, QuotaKind.CODEC, I64.optional())
             .add(35, Command.Reserve.class, QuotaKind.CODEC, TEXT, CLIENT, FLAG)
-            .add(36, Command.EndReplay.class, TEXT, CLIENT).add(37, Command.DiscardWill.class, CLAIM)
+            .add(36, Command.EndReplay.class, TEXT, CLIENT)
+            .add(37, Command.DiscardWill.class, CLAIM)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));
@@ -253,7 +254,8 @@ public final class MetaCodec {
             .add(14, Query.ReadAccessLog.class, I64)
             .add(15, Query.ListQuotas.class, TEXT.optional(), TEXT.optional(), SMALL)
             .add(16, Query.QuotaRefusals.class)
-            .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL).add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
+            .add(17, Query.FindRetainedTopics.class, FILTER.list(), SMALL)
+            .add(18, Query.FindDueWill.class, TEXT, I64, NUMBER)
             .versionedCodec();
 
     private static final Codec<Node> NODE = record(Node.class, TEXT, TEXT, I64);

@@ -81,9 +81,9 @@ public sealed interface Query {
             implements Query {}
 
     /** Returns an {@link Answer.WillPage}, which is empty unless the will is due to this run of the node. */
-record FindDueWill(String node, long incarnation, long epoch) implements Query {}
+    record FindDueWill(String node, long incarnation, long epoch) implements Query {}
 
-/** Returns {@link Answer.StatusCounts}. */
+    /** Returns {@link Answer.StatusCounts}. */
     record Status() implements Query {}
 
     /**

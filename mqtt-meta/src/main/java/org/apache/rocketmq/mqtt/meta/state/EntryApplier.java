@@ -143,7 +143,9 @@ final class EntryApplier {
             return refusal == null ? transits.abandon(abandon) : refusal;
         } else if (command instanceof Command.DelayWill delay) {
             return transits.delayWill(delay);
-        } else if (command instanceof Command.DiscardWill discard) { return sessions.discardWill(discard.claim()); }
+        } else if (command instanceof Command.DiscardWill discard) {
+            return sessions.discardWill(discard.claim());
+        }
         return applyToTimetable(command);
     }
 

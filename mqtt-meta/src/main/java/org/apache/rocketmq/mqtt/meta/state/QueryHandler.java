@@ -42,7 +42,9 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
             return routes(changes);
         } else if (query instanceof Query.DueWills wills) {
             return wills(wills);
-        } else if (query instanceof Query.FindDueWill find) { return will(find); } else if (query instanceof Query.Status) {
+        } else if (query instanceof Query.FindDueWill find) {
+            return will(find);
+        } else if (query instanceof Query.Status) {
             return new Answer.StatusCounts(
                     head.sessions, head.claims, head.retained, head.routes, head.nodes, head.dueWills, head.index);
         } else if (query instanceof Query.Cluster) {
@@ -207,10 +209,17 @@ record QueryHandler(TableStore store, RecentChanges recent, StateHeader head) {
         return row != null && row.incarnation() == incarnation;
     }
 
-    private Answer will(Query.FindDueWill query) { DueWillRow row = store.get(Table.DUE, Keys.of(query.epoch()));
-return new Answer.WillPage(row != null && row.node().equals(query.node()) && isJoined(query.node(), query.incarnation()) ? List.of(row.will()) : List.of(), true, List.of()); }
+    private Answer will(Query.FindDueWill query) {
+        DueWillRow row = store.get(Table.DUE, Keys.of(query.epoch()));
+        return new Answer.WillPage(
+                row != null && row.node().equals(query.node()) && isJoined(query.node(), query.incarnation())
+                        ? List.of(row.will())
+                        : List.of(),
+                true,
+                List.of());
+    }
 
-private Answer wills(Query.DueWills query) {
+    private Answer wills(Query.DueWills query) {
         List<DueWill> found = new ArrayList<>();
         List<Long> untried = new ArrayList<>();
         if (!isJoined(query.node(), query.incarnation())) {

@@ -361,13 +361,24 @@ record SessionRows(
         return expired;
     }
 
-    Result discardWill(Claim claim) { ClaimRow row = claims.latest(claim.client());
-if (row == null || row.epoch() != claim.epoch() || row.will() == null) { wills.published(claim.epoch()); return Result.DONE; }
-if (!row.isLive()) { claims.deleteKeys(claim.client(), row); }
-if (row.isOnlyWill()) { claims.delete(claim.client()); } else { claims.put(claim.client(), row.withoutWill()); }
-return Result.DONE; }
+    Result discardWill(Claim claim) {
+        ClaimRow row = claims.latest(claim.client());
+        if (row == null || row.epoch() != claim.epoch() || row.will() == null) {
+            wills.published(claim.epoch());
+            return Result.DONE;
+        }
+        if (!row.isLive()) {
+            claims.deleteKeys(claim.client(), row);
+        }
+        if (row.isOnlyWill()) {
+            claims.delete(claim.client());
+        } else {
+            claims.put(claim.client(), row.withoutWill());
+        }
+        return Result.DONE;
+    }
 
-boolean isLive(Claim claim) {
+    boolean isLive(Claim claim) {
         return claims.live(claim) != null;
     }
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.meta.state;
 
-import java.util.Set;
-import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -20,6 +19,7 @@ import org.apache.rocketmq.mqtt.common.model.Will;
 import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.DueWill;
+import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
 import org.apache.rocketmq.mqtt.meta.command.ClusterState;
 import org.apache.rocketmq.mqtt.meta.command.Command;
@@ -294,19 +294,26 @@ final class NodesTest extends StateTestBase {
                 .containsExactly(Result.DONE);
     }
 
-    @Test void refusesTheRepeatedEntryOfAForgottenSender() {
-writer.done("n1", new Command.JoinNode("n1", 1, "", null, Set.of(Feature.FLEETS.name())));
-Entry repeated = new Entry(0, "s", 2, List.of(retain("x")));
-state.apply(1, 100, new Entry(0, "s", 1, List.of()));
-assertThat(state.apply(1, 101, repeated).results()).containsExactly(Result.DONE);
+    @Test
+    void refusesTheRepeatedEntryOfAForgottenSender() {
+        writer.done("n1", new Command.JoinNode("n1", 1, "", null, Set.of(Feature.FLEETS.name())));
+        Entry repeated = new Entry(0, "s", 2, List.of(retain("x")));
+        state.apply(1, 100, new Entry(0, "s", 1, List.of()));
+        assertThat(state.apply(1, 101, repeated).results()).containsExactly(Result.DONE);
 
-state.apply(1, 102, new Entry(2 * SenderRows.MEMORY_MILLIS, "leader", 1, List.of(new Command.ExpireNodes(0))));
+        state.apply(1, 102, new Entry(2 * SenderRows.MEMORY_MILLIS, "leader", 1, List.of(new Command.ExpireNodes(0))));
 
-assertThat(state.apply(1, 103, repeated).results()).hasOnlyElementsOfType(Result.Refused.class);
-assertThat(state.apply(1, 104, new Entry(0, "s", 3, List.of(retain("y")))).results()).containsExactly(Result.DONE);
-assertThat(state.apply(1, 105, new Entry(0, "n1", 99, List.of(retain("z")))).results()).as("a sender with a lease").containsExactly(Result.DONE); }
+        assertThat(state.apply(1, 103, repeated).results()).hasOnlyElementsOfType(Result.Refused.class);
+        assertThat(state.apply(1, 104, new Entry(0, "s", 3, List.of(retain("y"))))
+                        .results())
+                .containsExactly(Result.DONE);
+        assertThat(state.apply(1, 105, new Entry(0, "n1", 99, List.of(retain("z"))))
+                        .results())
+                .as("a sender with a lease")
+                .containsExactly(Result.DONE);
+    }
 
-@Test
+    @Test
     void removesALeavingNodeAtOnce() {
         writer.join("n2", 1);
         Claim stored = writer.claim("n1", "stored", false, will("w")).claim();

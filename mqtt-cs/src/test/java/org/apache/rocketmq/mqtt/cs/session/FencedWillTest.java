@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.apache.rocketmq.mqtt.cs.session;
+
+import static org.apache.rocketmq.mqtt.cs.Bytes.connect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.disconnect;
+import static org.apache.rocketmq.mqtt.cs.Bytes.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.cs.ConnectSettings;
+import org.apache.rocketmq.mqtt.cs.FakePorts;
+import org.apache.rocketmq.mqtt.cs.TestClient;
+import org.apache.rocketmq.mqtt.cs.TestGateway;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The metadata decides whether a will is still published. */
+final class FencedWillTest {
+
+    private static final int CLEAN_WITH_WILL = 0x06;
+
+    private final FakePorts fakes = new FakePorts();
+    private final TestGateway gateway = new TestGateway(fakes, ConnectSettings.builder());
+    private final TestClient device =
+            gateway.connect(connect("MQTT", 4, CLEAN_WITH_WILL, 0, text("device"), text("status"), text("will")));
+
+    @BeforeEach
+    void fence() {
+        fakes.fencesWills = true;
+    }
+
+    @AfterEach
+    void releasesAllResources() {
+        gateway.close();
+    }
+
+    @Test
+    void remembersADisconnectUntilTheMetadataKnowsIt() {
+        fakes.releases.shut();
+        device.send(disconnect());
+        gateway.pass(Duration.ofMinutes(1));
+
+        gateway.connect("device");
+        fakes.releases.open();
+        gateway.run();
+
+        assertThat(fakes.store.appended()).isEmpty();
+        assertThat(fakes.foreignWills).hasSize(1);
+    }
+
+    @Test
+    void takeoverPublishesAWillThatIsDue() {
+        gateway.connect("device");
+
+        assertThat(fakes.store.appended()).hasSize(1);
+    }
+
+    @Test
+    void takeoverPublishesNoWillThatAnotherGatewayHasDiscarded() {
+        fakes.foreignWills.add(new ClientId("device"));
+
+        gateway.connect("device");
+
+        assertThat(fakes.store.appended()).isEmpty();
+    }
+
+    @Test
+    void doesNotRepeatAWillThatHasPassedToAnotherGateway() {
+        fakes.appends.breakDown();
+        device.drop();
+        gateway.run();
+
+        fakes.foreignWills.add(new ClientId("device"));
+        fakes.appends.repair();
+        gateway.pass(Duration.ofMinutes(1));
+
+        assertThat(fakes.store.appended()).isEmpty();
+    }
+}
