@@ -170,11 +170,14 @@ final class StoreLatency implements MessageStore {
 
     /** A selection of the measurements. */
     private static final class Selection {
-        private final long[] nanos = new long[PROBES];
+        private long[] nanos = new long[MIN_PROBES];
         private int count;
         private int ended;
 
         void add(long latency, boolean isEnded) {
+            if (count == nanos.length) {
+                nanos = Arrays.copyOf(nanos, 2 * count);
+            }
             nanos[count++] = latency;
             ended += isEnded ? 1 : 0;
         }
