@@ -130,6 +130,8 @@ public final class FakePorts {
 
     /** Whether the brokers do not tell this gateway the ends of their logs. */
     public boolean endsAreUnknown;
+
+    public boolean brokersHaveFailed;
     /** What a broker told that was silent; null if none was. */
     public @Nullable StartPoint toldEnds;
 
@@ -439,6 +441,11 @@ public final class FakePorts {
         @Override
         public CompletionStage<Void> routeAdded(TopicFilter filter) {
             return backendReads.pass(() -> store.routeAdded(filter));
+        }
+
+        @Override
+        public boolean hasFailed(String broker) {
+            return brokersHaveFailed;
         }
 
         @Override

@@ -54,6 +54,11 @@ public interface LightQueues {
     /** A start point without a new request, for the queue of a client that has just connected. */
     StartPoint recentPoint();
 
+    /** Whether the master of a broker is away, or does not fill its queues. A broker that is only slow has not failed. */
+    default boolean hasFailed(String broker) {
+        return false;
+    }
+
     /** Where {@link #watch} starts at the brokers that its start point lacks. */
     default StartPoint firstPoint() {
         return StartPoint.EARLIEST;

@@ -3,16 +3,17 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a task when a session was sent the messages that the gateway knew before, so that a change of its subscriptions
- * does not apply to them. Waits {@link #LONGEST} at most. Event loop only.
+ * does not apply to them. Event loop only.
  */
 final class KnownMessagesWait {
 
-    static final Duration LONGEST = Duration.ofSeconds(2);
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
     final StartPoint known;
     private final Runnable task;
@@ -25,8 +26,15 @@ final class KnownMessagesWait {
         this.task = task;
     }
 
-    void start(DeliveryContext context) {
-        timer = context.schedule(LONGEST, this::end);
+    /** @param goesOn is asked after each interval; the task runs if it says no */
+    void start(DeliveryContext context, Predicate<StartPoint> goesOn) {
+        timer = context.schedule(CHECK_INTERVAL, () -> {
+            if (goesOn.test(known)) {
+                start(context, goesOn);
+            } else {
+                end();
+            }
+        });
     }
 
     boolean isOver() {

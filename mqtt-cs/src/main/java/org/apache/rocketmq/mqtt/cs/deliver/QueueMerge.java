@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueMerge extends MessageSource {
 
-    /** How long a queue that cannot be read delays the others. */
+    /** How long an unreadable queue of a failed broker delays the others. At any other broker they go on waiting. */
     static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueMerge.class);
@@ -255,7 +255,11 @@ final class QueueMerge extends MessageSource {
 
     private void checkProgress() {
         timer = null;
-        if (isWaiting && !hasAdvanced && stopReason == StopReason.IDLE && !context.output.isWaiting()) {
+        if (isWaiting
+                && !hasAdvanced
+                && stopReason == StopReason.IDLE
+                && !context.output.isWaiting()
+                && context.loop.queues.hasFailed(broker)) {
             for (QueueDelivery queue : queues) {
                 if (positionOf(queue) != Cursor.NONE && queue.giveUpWaiting()) {
                     changed(queue);

@@ -129,6 +129,13 @@ final class QueueMerges {
         return point.marks().entrySet().stream().allMatch(end -> haveReached(end.getKey(), end.getValue()));
     }
 
+    /** Whether a subscription has messages to pass before a point, at a broker that has not failed. */
+    boolean expectMessagesBefore(StartPoint point) {
+        return point.marks().entrySet().stream()
+                .anyMatch(end ->
+                        !context.loop.queues.hasFailed(end.getKey()) && !haveReached(end.getKey(), end.getValue()));
+    }
+
     private boolean haveReached(String broker, long position) {
         for (QueueMerge merge : merges) {
             if (merge.broker.equals(broker)) {

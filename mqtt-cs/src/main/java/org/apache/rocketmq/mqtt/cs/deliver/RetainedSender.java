@@ -235,6 +235,11 @@ public final class RetainedSender extends MessageSource {
                 });
     }
 
+    /** False also if the last read has failed. */
+    boolean isReadingPage() {
+        return reading && retry == null && retryDelay.equals(context.loop.settings.retryMin());
+    }
+
     boolean hasQueries() {
         return !withPage.isEmpty() || !withoutPage.isEmpty();
     }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.common.internal.Receipts;
@@ -209,7 +210,7 @@ public final class SessionDelivery {
             }
         });
         if (!positions.isEmpty()) {
-            retained().resume(subscriptions, positions, store, this::afterKnownMessages);
+            retained().resume(subscriptions, positions, store, task -> afterKnownMessages(task, () -> true));
         }
     }
 
@@ -283,22 +284,34 @@ public final class SessionDelivery {
 
     /**
      * Runs a task when the messages that the gateway knows now are sent, or the client takes no further ones, or after a
-     * short time. It does not run if the session ends before.
+     * short time, so the task has to check what was passed. It does not run if the session ends before.
      */
     public void afterKnownMessages(Runnable task) {
+        afterKnownMessages(task, () -> false);
+    }
+
+    /** Waits for slow brokers and metadata as long as the messages are wanted, but not for those that have failed. */
+    public void afterKnownMessages(Runnable task, BooleanSupplier areWanted) {
         KnownMessagesWait wait = new KnownMessagesWait(context.loop.queues.recentPoint(), task);
         if (isOver(wait)) {
             task.run();
         } else if (!context.isClosed()) {
             waits = Stream.concat(waits.stream().filter(each -> !each.isOver()), Stream.of(wait))
                     .toList();
-            wait.start(context);
+            wait.start(context, known -> areWanted.getAsBoolean() && !isOver(wait) && isReadingBefore(known));
         }
     }
 
     private boolean isOver(KnownMessagesWait wait) {
         boolean isSent = !context.output.isWaiting() && !hasRetainedToSend() && merges.haveReached(wait.known);
         return !context.isClosed() && (isSent || window.room() == 0 || context.output.isCongested());
+    }
+
+    /** Messages that wait for the client or for a write of the session must not hold up its packets. */
+    private boolean isReadingBefore(StartPoint known) {
+        return retained != null && retained.hasQueries()
+                ? retained.isReadingPage()
+                : !context.output.isWaiting() && merges.expectMessagesBefore(known);
     }
 
     private void endWaitsSoon() {

@@ -184,10 +184,12 @@ final class PacketOrder {
     private boolean areKnownMessagesSent() {
         if (known == KnownMessages.NOT_AWAITED) {
             known = KnownMessages.AWAITED;
-            session.delivery.afterKnownMessages(() -> {
-                known = KnownMessages.SENT;
-                proceed();
-            });
+            session.delivery.afterKnownMessages(
+                    () -> {
+                        known = KnownMessages.SENT;
+                        proceed();
+                    },
+                    () -> !connection.hasInputEnded());
         }
         return known == KnownMessages.SENT;
     }

@@ -154,7 +154,24 @@ final class OrderAcrossQueuesTest {
     }
 
     @Test
+    void keepsTheOrderOfMessagesAndPacketsHoweverSlowTheBrokerIs() {
+        client.subscribe("a", 0);
+        client.subscribe("b", 0);
+        announce("a", "first");
+        announce("b", "second");
+        read("b", 1);
+        client.send(Bytes.unsubscribe(2, "a"));
+        for (int i = 0; i < 3; i++) {
+            gateway.pass(QueueMerge.LONGEST_WAIT);
+        }
+        assertThat(client.received()).isEmpty();
+        read("a", 1);
+        assertThat(client.received()).containsExactly("PUBLISH q0 a first", "PUBLISH q0 b second", "UNSUBACK 2");
+    }
+
+    @Test
     void stopsWaitingForAQueueThatCannotBeRead() {
+        fakes.brokersHaveFailed = true;
         client.subscribe("a", 0);
         client.subscribe("b", 0);
         announce("a", "first");
@@ -169,6 +186,7 @@ final class OrderAcrossQueuesTest {
 
     @Test
     void waitsAgainForAQueueThatHasRecovered() {
+        fakes.brokersHaveFailed = true;
         client.subscribe("a", 0);
         client.subscribe("b", 0);
         client.drop();
@@ -191,13 +209,14 @@ final class OrderAcrossQueuesTest {
 
     @Test
     void stopsWaitingForAQueueWhenItsSubscriptionEnds() {
+        fakes.brokersHaveFailed = true;
         client.subscribe("a", 0);
         client.subscribe("b", 0);
         announce("a", "first");
         announce("b", "second");
         read("b", 1);
         client.send(Bytes.unsubscribe(2, "a"));
-        gateway.pass(KnownMessagesWait.LONGEST);
+        gateway.pass(KnownMessagesWait.CHECK_INTERVAL);
         assertThat(client.payloads()).containsExactly("second");
     }
 
@@ -211,7 +230,7 @@ final class OrderAcrossQueuesTest {
         client.send(Bytes.subscribe(1, "c/#", 1));
         gateway.store("c/1", "waits", 1);
         client.send(Bytes.unsubscribe(2, "c/#"));
-        gateway.pass(KnownMessagesWait.LONGEST);
+        gateway.pass(KnownMessagesWait.CHECK_INTERVAL);
         assertThat(client.received()).last().isEqualTo("UNSUBACK 2");
         for (int id = 1; id <= WINDOW; id++) {
             client.send(Bytes.frame(0x40, Bytes.number(id)));
@@ -224,6 +243,7 @@ final class OrderAcrossQueuesTest {
 
     @Test
     void keepsTheOrderOfTheOtherQueuesWhenItGivesUpOne() {
+        fakes.brokersHaveFailed = true;
         List.of("a", "b", "c/1").forEach(filter -> client.subscribe(filter, 0));
         announce("a", "unreadable");
         fakes.store.setReadsAtOnce(true);

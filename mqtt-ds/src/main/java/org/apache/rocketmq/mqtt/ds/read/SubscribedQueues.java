@@ -169,6 +169,12 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     }
 
     @Override
+    public boolean hasFailed(String name) {
+        Broker broker = cluster.broker(name);
+        return broker == null || !broker.answers() || !broker.delivers();
+    }
+
+    @Override
     public StartPoint firstPoint() {
         return cluster.commitLogs().firstMarks();
     }

@@ -44,7 +44,7 @@ final class Pulls {
             try {
                 start(request, queue, isSql ? PropertyFilter.parse(request.text("subscription")) : any -> true);
             } catch (MQFilterException e) {
-                request.refuse(ResponseCode.SUBSCRIPTION_PARSE_FAILED, e.toString());
+                throw new IllegalArgumentException("a broker would silently ignore this filter", e);
             }
         }
     }
@@ -53,8 +53,7 @@ final class Pulls {
         long until = broker.nanos() + TimeUnit.MILLISECONDS.toNanos(request.number("suspendTimeoutMillis"));
         Pull pull = new Pull(request, queue, request.number("queueOffset"), filter, until);
         if (!PullSysFlag.hasSuspendFlag((int) request.number("sysFlag"))
-                || pull.offset() != broker.index.open(queue).size()
-                || sendsReadersBack()) {
+                || pull.offset() != broker.index.open(queue).size()) {
             answer(pull);
         } else if (!broker.group.suffers(BrokerFault.MISSED_WAKE_UPS)) {
             hold(pull);
@@ -64,17 +63,12 @@ final class Pulls {
         }
     }
 
-    /** A slave of RocketMQ 5 holds no pulls, unless it may act as master. */
-    private boolean sendsReadersBack() {
-        return broker.setup.isV5() && !broker.isMaster();
-    }
-
     private void hold(Pull pull) {
         held.computeIfAbsent(pull.queue(), first -> new ArrayList<>()).add(pull);
     }
 
     void arrived(QueueKey queue, StoredMessage message) {
-        if (broker.isMaster()) {
+        if (broker.isMaster() || broker.setup.isV5()) {
             wake(queue, pull -> pull.filter().test(message));
         }
     }
@@ -103,14 +97,11 @@ final class Pulls {
         if (next == queue.size()) {
             code = ResponseCode.PULL_NOT_FOUND;
         } else if (next < 0 || next > queue.size()) {
-            code = ResponseCode.PULL_OFFSET_MOVED;
+            code = broker.isMaster() ? ResponseCode.PULL_OFFSET_MOVED : ResponseCode.PULL_RETRY_IMMEDIATELY;
             next = !broker.isMaster() ? next : next < 0 ? 0 : queue.size();
         } else {
             next = read(pull, queue, found);
             code = found.isEmpty() ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.SUCCESS;
-        }
-        if (found.isEmpty() && (sendsReadersBack() || (!broker.isMaster() && code == ResponseCode.PULL_OFFSET_MOVED))) {
-            code = ResponseCode.PULL_RETRY_IMMEDIATELY;
         }
         pull.request()
                 .answer(

@@ -28,7 +28,7 @@ record Queries(BrokerProcess broker) {
 
     void entries(Request request) {
         QueueKey key = request.queue();
-        if (!broker.index.has(key)) {
+        if (!broker.index.has(key) && !broker.setup.rocksDb()) {
             request.refuse(ResponseCode.SYSTEM_ERROR, key.id() + "@" + key.topic() + " is not exist!");
             return;
         }

@@ -96,7 +96,7 @@ record Sends(BrokerProcess broker) {
                             .map(each -> Long.toString(broker.server.log.nextOffset(each)))
                             .collect(Collectors.joining(",")));
         }
-        if (!names.isEmpty() || !broker.setup.isV5()) {
+        if (!broker.setup.isV5()) {
             properties.remove(MessageConst.PROPERTY_WAIT_STORE_MSG_OK);
         }
         queues.add(0, queue);
@@ -115,6 +115,9 @@ record Sends(BrokerProcess broker) {
         }
         List<StoredMessage> stored = new ArrayList<>();
         for (Message each : messages) {
+            if (!broker.setup.isV5()) {
+                each.getProperties().put(MessageConst.PROPERTY_CLUSTER, RocketMq.CLUSTER);
+            }
             stored.add(append(request, List.of(queue), each.getProperties(), each.getBody()));
         }
         return stored;

@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -24,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.rocketmq.common.constant.PermName;
 import org.apache.rocketmq.mqtt.embedded.EmbeddedProcess;
 import org.apache.rocketmq.mqtt.embedded.FreePorts;
@@ -44,8 +47,7 @@ final class RealServers implements Servers {
 
     RealServers(BrokerSetup setup, Path folder) throws IOException {
         this.folder = folder;
-        this.classPath =
-                setup.isV5() ? System.getProperty("java.class.path") : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
+        this.classPath = setup.isV5() ? librariesOfThisJvm() : "../mqtt-embedded/rocketmq-4.9/target/lib/*";
         Path conf = Files.createDirectories(folder.resolve("conf"));
         for (String part : List.of("namesrv", "broker")) {
             Files.writeString(
@@ -61,6 +63,14 @@ final class RealServers implements Servers {
         }
     }
 
+    /** Without the modules of this project: the embedded broker replaces a service of RocketMQ. */
+    private static String librariesOfThisJvm() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry ->
+                        entry.endsWith(".jar") && !new File(entry).getName().startsWith("mqtt-"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
     private String brokerSettings(BrokerSetup setup, int id, int port) {
         return setup.configuration(BROKER, id, PermName.PERM_READ | PermName.PERM_WRITE)
                 + String.join(
@@ -68,13 +78,13 @@ final class RealServers implements Servers {
                         "namesrvAddr=" + LOOPBACK + ":" + nameServerPort,
                         "listenPort=" + port,
                         "haListenPort=" + (port + 1),
-                        "haMasterAddress=" + LOOPBACK + ":" + (masterPort + 1),
+                        "registerNameServerPeriod=10000",
                         "brokerIP1=" + LOOPBACK,
                         "brokerIP2=" + LOOPBACK,
                         "mappedFileSizeConsumeQueue=20000",
                         "maxHashSlotNum=1000",
                         "maxIndexNum=4000",
-                        "timerWheelEnable=false",
+                        "timerWheelEnable=" + (id == 0),
                         "waitTimeMillsInSendQueue=30000",
                         "osPageCacheBusyTimeOutMills=30000",
                         "diskMaxUsedSpaceRatio=95");
@@ -92,6 +102,7 @@ final class RealServers implements Servers {
                 "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED",
                 "-Djava.net.preferIPv4Stack=true",
                 "-Dtls.server.mode=disabled",
+                "-Dlogback.configurationFile=" + folder.resolve("conf/logback_broker.xml"),
                 "-Djava.io.tmpdir=" + folder,
                 "-Drocketmq.home.dir=" + folder,
                 "-Duser.home=" + folder.resolve(name),

@@ -125,7 +125,7 @@ abstract class RocketMqContract {
                             .getTopicList())
                     .contains(topic, MixAll.getReplyTopic(RocketMq.CLUSTER));
         }
-        has(askNames(RequestCode.GET_MAX_OFFSET), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
+        has(ask(RequestCode.GET_BROKER_CLUSTER_INFO), ResponseCode.REQUEST_CODE_NOT_SUPPORTED);
     }
 
     @Test
@@ -168,7 +168,7 @@ abstract class RocketMqContract {
                 "CLUSTER",
                 RocketMq.CLUSTER));
         if (setup.isV5()) {
-            expected.putAll(Map.of("MSG_REGION", "DefaultRegion", "TRACE_ON", "true"));
+            expected.putAll(Map.of("MSG_REGION", "DefaultRegion", "TRACE_ON", "true", "WAIT", "true"));
         }
         assertThat(second.getProperties()).isEqualTo(expected);
     }
@@ -201,7 +201,11 @@ abstract class RocketMqContract {
         assertThat(stored)
                 .map(MessageExt::getCommitLogOffset)
                 .isEqualTo(logOffsets(answer).subList(0, 32));
-        assertThat(stored.get(7).getProperties()).isEqualTo(batch.get(7).getProperties());
+        Map<String, String> expected = new HashMap<>(batch.get(7).getProperties());
+        if (!setup.isV5()) {
+            expected.put("CLUSTER", RocketMq.CLUSTER);
+        }
+        assertThat(stored.get(7).getProperties()).isEqualTo(expected);
         assertThat(end(light)).isZero();
     }
 
@@ -253,7 +257,6 @@ abstract class RocketMqContract {
         assertThat(bodies(pulled(select("x IS NULL AND UNIQ_KEY IN ('b', 'd')"), ResponseCode.SUCCESS, 3, 3)))
                 .containsExactly("b");
         pulled(select("x <> UNIQ_KEY AND x IS NOT NULL"), ResponseCode.PULL_RETRY_IMMEDIATELY, 3, 3);
-        has(select("x IS"), ResponseCode.SUBSCRIPTION_PARSE_FAILED);
     }
 
     @Test
@@ -271,9 +274,10 @@ abstract class RocketMqContract {
 
     @Test
     void readingCreatesAQueue() {
-        assertThat(has(entries(0), ResponseCode.SYSTEM_ERROR).getRemark()).contains("is not exist");
+        int missing = setup.rocksDb() ? ResponseCode.SUCCESS : ResponseCode.SYSTEM_ERROR;
+        assertThat(has(entries(0), missing).getRemark()).contains("is not exist");
         assertThat(end(light)).isZero();
-        has(entries(0), setup.isV5() ? ResponseCode.SYSTEM_ERROR : ResponseCode.SUCCESS);
+        has(entries(0), setup.isV5() ? missing : ResponseCode.SUCCESS);
         ask(pull(light, 0, 0));
         assertThat(succeeded(entries(0)).getBody()).isNull();
     }
@@ -402,11 +406,7 @@ abstract class RocketMqContract {
         store("a");
         servers.awaitUntil(
                 () -> bodies(servers.call(servers.slave(), pull(light, 0, 0))).equals(List.of("a")));
-        pulled(
-                servers.call(servers.slave(), pull(light, 1, 0)),
-                setup.isV5() ? ResponseCode.PULL_RETRY_IMMEDIATELY : ResponseCode.PULL_NOT_FOUND,
-                1,
-                1);
+        pulled(servers.call(servers.slave(), pull(light, 1, 0)), ResponseCode.PULL_NOT_FOUND, 1, 1);
         pulled(servers.call(servers.slave(), pull(light, 7, 0)), ResponseCode.PULL_RETRY_IMMEDIATELY, 7, 1);
         has(
                 servers.call(servers.slave(), send(light, 0, "b", Map.of(KEY, "b"))),

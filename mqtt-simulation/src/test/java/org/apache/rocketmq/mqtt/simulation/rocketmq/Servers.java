@@ -27,7 +27,7 @@ import org.apache.rocketmq.remoting.protocol.SerializeType;
 /** A name server, a master and its slave, real or simulated. Each request has a connection of its own. */
 interface Servers extends AutoCloseable {
     String BROKER = "broker-a";
-    Duration PATIENCE = Duration.ofSeconds(90);
+    Duration PATIENCE = Duration.ofSeconds(45);
 
     InetSocketAddress nameServer();
 
