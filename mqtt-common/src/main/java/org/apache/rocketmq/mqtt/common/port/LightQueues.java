@@ -54,7 +54,7 @@ public interface LightQueues {
     /** A start point without a new request, for the queue of a client that has just connected. */
     StartPoint recentPoint();
 
-    /** Whether the master of a broker is away, or does not fill its queues. A broker that is only slow has not failed. */
+    /** Whether the master of a broker is away, or serves no light queues. A broker that is only slow has not failed. */
     default boolean hasFailed(String broker) {
         return false;
     }

@@ -309,7 +309,7 @@ public final class SessionDelivery {
 
     /** Messages that wait for the client or for a write of the session must not hold up its packets. */
     private boolean isReadingBefore(StartPoint known) {
-        return retained != null && retained.hasQueries()
+        return (retained != null && retained.hasQueries())
                 ? retained.isReadingPage()
                 : !context.output.isWaiting() && merges.expectMessagesBefore(known);
     }

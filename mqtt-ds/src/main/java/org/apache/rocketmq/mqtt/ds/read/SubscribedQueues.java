@@ -171,7 +171,7 @@ public final class SubscribedQueues implements LightQueues, ArrivalListener, Bro
     @Override
     public boolean hasFailed(String name) {
         Broker broker = cluster.broker(name);
-        return broker == null || !broker.answers() || !broker.delivers();
+        return broker == null || !broker.answers() || !broker.capabilities().hasLightQueues();
     }
 
     @Override
