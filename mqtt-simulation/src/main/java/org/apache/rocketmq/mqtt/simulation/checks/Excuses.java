@@ -9,6 +9,7 @@ import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.FRONT_
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_CRASHED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_PAUSED;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.GATEWAY_STOPPED;
+import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.INDEX_LAG;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.LINK_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.META_CUT;
 import static org.apache.rocketmq.mqtt.simulation.checks.Disturbance.Kind.PEER_CUT;
@@ -28,6 +29,8 @@ import org.apache.rocketmq.mqtt.simulation.history.Subscription;
 record Excuses(History history, Limits limits, Disturbances faults) {
     /** A message whose notice is lost waits for the next sweep, and routes of RocketMQ for the next refresh. */
     private static final long SWEEP = 30 * SECOND;
+
+    private static final long INDEX_STALL = 4 * SECOND;
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
@@ -90,6 +93,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         return Excuse.BROKER_LOST_ENTRY
                 .when(message.entryDestroyed < second.at)
                 .or(() -> Excuse.BROKER_LOST_MESSAGE.when(message.destroyed))
+                .or(() -> Excuse.BROKER_AWAY.when(
+                        atLeastOnce && message.stored.size() > 1 && hasStalledIndex(message.due(), storedBy(message))))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(atLeastOnce && message.attempts.size() > 1))
                 .or(() -> Excuse.BROKER_AWAY.when(
                         atLeastOnce && hitPublisher(message, message.due(), storedBy(message), BROKER_FAILED)))
@@ -157,6 +162,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                 && !later.message.isSentOnlyOn(message.attempts.get(0).connection());
         return Excuse.BROKER_AWAY
                 .when(faults.hit(ANY, message.sent - (limits.brokers() > 1 ? SWEEP : 0), to, BROKER_FAILED))
+                .or(() -> Excuse.BROKER_AWAY.when(hasStalledIndex(message.sent, to)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed < overtaken.at))
                 .or(() -> Excuse.ROUTE_COPY.when(mayBeCopy(overtaken)))
                 .or(() -> Excuse.PEERS_APART.when(moved
@@ -167,9 +173,14 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     }
 
     /** For a message that is older than the subscription that got it. */
-    Optional<Excuse> olderMessage(Message message) {
+    Optional<Excuse> olderMessage(Message message, Subscription subscription) {
         return Excuse.ROUTE_COPY
                 .when(hitPublisher(message, message.sent, storedBy(message), META_CUT))
+                .or(() -> Excuse.BROKER_AWAY.when(faults.hit(
+                        subscription.granted < subscription.connection.ended ? subscription.connection.gateway : ANY,
+                        subscription.requested,
+                        subscription.granted,
+                        BROKER_FAILED)))
                 .or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER))
                 .or(() -> Excuse.PUBLISHED_TWICE.when(message.qos == 1 && message.attempts.size() > 1));
     }
@@ -197,11 +208,23 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                         && (connection.gateway != ANY || cannotMove(from, to))))
                 .or(() -> Excuse.CLIENT_STALLED.when(!connection.reads(from, to)))
                 .or(() -> Excuse.LEASE_LOST.when(mayLoseLease(connection.gateway, from, to)))
-                .or(() -> connection.requests.stream()
-                        .filter(request -> request.answered == NEVER && !request.packet.equals("PINGREQ"))
-                        .flatMap(request -> noService(connection, request.needsMetadata, request.sent, to).stream())
-                        .findFirst())
+                .or(() -> openRequest(connection, to))
                 .or(() -> lateConnect(connection));
+    }
+
+    /** A packet that cannot be finished closes its connection in the end. The will and a DISCONNECT wait behind it. */
+    private Optional<Excuse> openRequest(Connection connection, long to) {
+        return connection.requests.stream()
+                .filter(request -> request.answered == NEVER && !request.packet.equals("PINGREQ"))
+                .flatMap(request -> noService(connection, request.needsMetadata, request.sent, to).stream())
+                .findFirst();
+    }
+
+    /** With several brokers, one whose index stands still counts as failed: its topics move. */
+    private boolean hasStalledIndex(long from, long to) {
+        return limits.brokers() > 1
+                && faults.during(ANY, from - SWEEP, to, INDEX_LAG)
+                        .anyMatch(lag -> Math.min(to, lag.to()) - lag.from() > INDEX_STALL);
     }
 
     private boolean cannotMove(long from, long to) {
@@ -253,6 +276,7 @@ record Excuses(History history, Limits limits, Disturbances faults) {
         return Excuse.NO_METADATA
                 .when(faults.hit(gateway, from, due, META_CUT))
                 .or(() -> Excuse.BROKER_AWAY.when(faults.hitRocketMq(gateway, from, due)))
+                .or(() -> openRequest(connection, due))
                 .or(() -> Excuse.GATEWAY_AWAY.when(faults.during(gateway, from, due, GATEWAY_CRASHED, GATEWAY_PAUSED)
                         .anyMatch(fault -> !crash.equals(Optional.of(fault)))))
                 .or(() -> Excuse.PLANNED_STOP.when(

@@ -30,7 +30,7 @@ record SubscriptionCheck(History history, Excuses excuses, Verdict verdict) {
         verdict.check(
                 "older-than-subscription",
                 message.retain || matching.stream().anyMatch(subscription -> !beganAfter(subscription, message)),
-                () -> excuses.olderMessage(message),
+                () -> excuses.olderMessage(message, matching.get(0)),
                 () -> delivery + ", although it is older than " + matching.get(0));
         verdict.check(
                 "wrong-qos",

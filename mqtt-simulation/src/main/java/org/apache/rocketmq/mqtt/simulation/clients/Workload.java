@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.mqtt.simulation.clients.Content.Option;
 import org.apache.rocketmq.mqtt.simulation.history.Connection.End;
 import org.apache.rocketmq.mqtt.simulation.history.Profile;
@@ -100,6 +101,16 @@ public final class Workload {
                 step(begin, begin + 500, pick(features).get()),
                 step(begin, end, newFilter()),
                 step(end - 20, end + 200, pick(features).get()));
+    }
+
+    /** For the subscribers of the {@link #steps} that were drawn before. */
+    public Interruptions interruptions(RandomGenerator stream) {
+        return new Interruptions(
+                stream,
+                devices,
+                Stream.concat(subscriptions.stream(), members.stream())
+                        .map(Action.Subscribe::client)
+                        .toList());
     }
 
     private Profile profile(String name, int home) {

@@ -47,6 +47,10 @@ public final class Plans {
             Duration from = fault.at().minus(BEGIN);
             load.addAll(workload.during(from, from.plus(fault.lasts())));
         }
+        List<Duration> begins =
+                faults.stream().map(fault -> fault.at().minus(BEGIN)).toList();
+        load.addAll(workload.interruptions(new SeededRandom(seed, "interruptions"))
+                .steps(Duration.ofMillis(millis), begins));
         List<Step> steps = new ArrayList<>(faults);
         load.forEach(step -> steps.add(new ClientStep(BEGIN.plus(step.at()), step.action())));
         RandomGenerator operator = new SeededRandom(seed, "operator");
