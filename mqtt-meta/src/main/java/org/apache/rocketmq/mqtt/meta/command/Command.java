@@ -205,6 +205,9 @@ public sealed interface Command {
     /** Deletes stored sessions that were disconnected before the given time. Returns {@link Result.Expired}. */
     record ExpireSessions(long disconnectedBeforeMillis, int most) implements Command {}
 
+    /** Tells how far the clock of the state is behind the system clock, because it stands still without a leader. */
+    record SetClockLag(long millis) implements Command {}
+
     /** @param limit null removes it */
     record SetQuota(String user, QuotaKind kind, @Nullable Long limit) implements Command {}
 

@@ -203,6 +203,7 @@ public final class MetaCodec {
             .add(35, Command.Reserve.class, QuotaKind.CODEC, TEXT, CLIENT, FLAG)
             .add(36, Command.EndReplay.class, TEXT, CLIENT)
             .add(37, Command.DiscardWill.class, CLAIM)
+            .add(38, Command.SetClockLag.class, I64)
             .versionedCodec();
 
     private static final Codec<Result> RESULT = result(DUE_WILL, absent(Claimed.UNKNOWN));

@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.meta.member;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -33,6 +34,8 @@ public final class LeaderExpiry {
     private static final int MAX_SESSIONS = 500;
 
     private static final long SESSION_CHECK_MILLIS = 60_000;
+
+    private static final long LAG_TOLERANCE_MILLIS = 100;
 
     /** Only does what is due, because all nodes were renewed later. */
     private static final Command WITHOUT_NODES = new Command.ExpireNodes(0);
@@ -98,7 +101,8 @@ public final class LeaderExpiry {
             return;
         }
         long now = replica.clockMillis();
-        boolean isAnythingDue = replica.state().isAnythingDue(now);
+        boolean isAnythingDue =
+                replica.state().isAnythingDue(now) || newClockLag().isPresent();
         // nodes that could not reach a leader get a full lease to reach this one
         if (millisSince(leasesRestartedAt) < lease || replica.leadsForMillis() < lease) {
             if (isAnythingDue) {
@@ -141,6 +145,14 @@ public final class LeaderExpiry {
                 .orElse(lease);
     }
 
+    /** The stored lag is rather too high, so that a correct time of a gateway does not seem to be in the future. */
+    private Optional<Command> newClockLag() {
+        long lag = host.millis() - replica.clockMillis() + LAG_TOLERANCE_MILLIS;
+        return Math.abs(lag - replica.state().clockLag().orElse(lag)) > LAG_TOLERANCE_MILLIS + 1
+                ? Optional.of(new Command.SetClockLag(lag))
+                : Optional.empty();
+    }
+
     private long millisSince(long nanos) {
         return (host.nanos() - nanos) / 1_000_000;
     }
@@ -156,14 +168,16 @@ public final class LeaderExpiry {
     }
 
     private void send(List<Command> commands) {
-        isSending = true;
+
         hasMoreSessions = false;
         sentAt = host.nanos();
         List<Command> all = new ArrayList<>(commands);
+        newClockLag().ifPresent(lag -> all.add(0, lag));
         Supplier<Command.RenewNode> own = ownLease;
         if (own != null) {
             all.add(0, own.get());
         }
+        isSending = true;
         log.apply(MetaCodec.ENTRY.encode(new Entry(0, sender, ++sequence, all)))
                 .whenComplete((reply, fault) -> scheduler.after(0, () -> done(commands, reply, fault)));
     }

@@ -159,6 +159,9 @@ final class EntryApplier {
             return refusal == null ? timetable(begin.timetable()).begin(begin.ids()) : refusal;
         } else if (command instanceof Command.FinishTimed finish) {
             return timetable(finish.timetable()).finish(finish.id());
+        } else if (command instanceof Command.SetClockLag lag) {
+            transaction.setClockLag(lag.millis());
+            return Result.DONE;
         }
         return applyToQuotas(command);
     }

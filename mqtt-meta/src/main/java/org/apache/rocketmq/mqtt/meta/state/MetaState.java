@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.meta.state;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -13,6 +14,7 @@ import org.apache.rocketmq.mqtt.common.port.internal.Feature;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.meta.command.Answer;
+import org.apache.rocketmq.mqtt.meta.command.Command;
 import org.apache.rocketmq.mqtt.meta.command.Entry;
 import org.apache.rocketmq.mqtt.meta.command.Query;
 import org.apache.rocketmq.mqtt.meta.command.Reply;
@@ -115,6 +117,13 @@ public final class MetaState implements AutoCloseable {
     /** The time of the last applied entry, which never decreases; 0 before the first. */
     public long clockMillis() {
         return head.clock;
+    }
+
+    /** See {@link Command.SetClockLag}. Empty while members of an earlier release may run, which do not know it. */
+    public OptionalLong clockLag() {
+        return head.uses(Feature.FLEETS)
+                ? OptionalLong.of(whileOpen(() -> StateTransaction.clockLag(store)))
+                : OptionalLong.empty();
     }
 
     public boolean hasRetained() {

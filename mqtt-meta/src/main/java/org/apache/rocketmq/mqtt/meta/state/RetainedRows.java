@@ -89,7 +89,7 @@ record RetainedRows(StateTransaction transaction, SessionRows sessions, DueWillR
         }
         // always later than the replaced message, but not in the future, where no backend message
         // could replace it
-        long atMillis = Math.max(Math.min(command.atMillis(), transaction.nowMillis), last + 1);
+        long atMillis = Math.max(Math.min(command.atMillis(), transaction.systemMillis()), last + 1);
         // epochs and revisions share one sequence, which is stored as long as there are claims
         long revision = command.numbered() ? ++transaction.head.epoch : 0;
         replace(command, atMillis, revision, command.numbered() ? epoch : 0);

@@ -50,7 +50,8 @@ record SenderRows(StateTransaction transaction) {
         return command instanceof Command.JoinNode
                 || command instanceof Command.RenewNode
                 || command instanceof Command.ExpireNodes
-                || command instanceof Command.ExpireSessions;
+                || command instanceof Command.ExpireSessions
+                || command instanceof Command.SetClockLag;
     }
 
     private Reply refusal(Entry entry, String what) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
+import org.apache.rocketmq.mqtt.common.internal.Codec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class StateTransaction implements AutoCloseable {
 
     private static final byte[] HEAD_KEY = {};
+    private static final byte[] LAG_KEY = {1};
 
     private final TableStore store;
     private final Storage.Batch changes;
@@ -55,6 +57,20 @@ final class StateTransaction implements AutoCloseable {
             }
         }
         return head;
+    }
+
+    static long clockLag(TableStore store) {
+        byte[] row = store.get(Table.HEAD, LAG_KEY);
+        return row == null ? 0 : Codec.I64.decode(row);
+    }
+
+    void setClockLag(long millis) {
+        put(Table.HEAD, LAG_KEY, Codec.I64.encode(millis));
+    }
+
+    /** About what the leader's system clock shows, for comparisons with the times of gateways and brokers. */
+    long systemMillis() {
+        return nowMillis + clockLag(store);
     }
 
     void clusterStateChanged() {

@@ -26,7 +26,7 @@ record Table<R>(String name, Codec<R> rows) {
     /** The content of rows that need only a key. */
     static final byte[] NONE = {};
 
-    /** A single row: {@link StateHeader}. */
+    /** The {@link StateHeader}, and the lag of the clock. */
     static final Table<byte[]> HEAD = new Table<>("default", Codec.BYTES);
 
     /** Client to its latest claim, for each client that is connected, or has a stored session or a waiting will. */

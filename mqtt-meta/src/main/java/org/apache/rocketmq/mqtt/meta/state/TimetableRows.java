@@ -49,7 +49,7 @@ record TimetableRows(StateTransaction transaction, TimetableKeys keys) {
         quotas().charge(kind(), entry.id(), user, entry.units());
         long dueAt = entry.dueAtMillis();
         if (before.entries() == 0
-                || (dueAt < transaction.nowMillis + SOON_MILLIS && firstDue(before, dueAt + 1) > dueAt)) {
+                || (dueAt < transaction.systemMillis() + SOON_MILLIS && firstDue(before, dueAt + 1) > dueAt)) {
             transaction.clusterStateChanged();
         }
         put(new Row(before.sequence(), false, entry));

@@ -111,6 +111,7 @@ public final class Samples {
                 new Command.SetQuota("é", QuotaKind.GROUPS, Quotas.UNLIMITED),
                 new Command.Reserve(QuotaKind.GROUPS, "$share/g/t", new ClientId("c"), true),
                 new Command.DiscardWill(new Claim(new ClientId("c"), 7)),
+                new Command.SetClockLag(-5),
                 new Command.EndReplay("$stream/s/t", new ClientId("c")),
                 new Command.ParkStep(new Command.ParkSession(claim(), List.of(), seal, 9_000), true, false));
     }

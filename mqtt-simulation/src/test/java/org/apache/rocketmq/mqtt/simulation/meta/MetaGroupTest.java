@@ -3,6 +3,7 @@ package org.apache.rocketmq.mqtt.simulation.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +17,14 @@ import java.util.stream.IntStream;
 import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
+import org.apache.rocketmq.mqtt.common.model.Message;
+import org.apache.rocketmq.mqtt.common.model.Payload;
+import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.model.TopicFilter;
+import org.apache.rocketmq.mqtt.common.model.TopicName;
 import org.apache.rocketmq.mqtt.common.port.CountingMeters;
 import org.apache.rocketmq.mqtt.common.port.Duties;
+import org.apache.rocketmq.mqtt.common.port.RetainedStore;
 import org.apache.rocketmq.mqtt.meta.MetaSettings;
 import org.apache.rocketmq.mqtt.meta.client.Metadata;
 import org.apache.rocketmq.mqtt.simulation.kernel.Machine;
@@ -74,6 +80,32 @@ final class MetaGroupTest {
 
             assertThat(world.failures()).anyMatch(failure -> failure.kind().equals("sure_lease_ended"));
         }
+    }
+
+    @Test
+    void lateMessageOfAServiceReplacesNoNewerOneAfterATimeWithoutALeader() {
+        try (World world = new World(1)) {
+            Run run = new Run(world);
+            IntStream.range(0, 3).forEach(run.group::crash);
+            world.runFor(PATIENCE);
+            IntStream.range(0, 3).forEach(run.group::restart);
+            world.runFor(PATIENCE);
+            RetainedStore store = run.gateways.get(0).retained();
+            long now = run.processes.get(0).host().millis();
+
+            world.await(store.put(retained("new"), new RetainedStore.Origin.Backend(now, false)), PATIENCE);
+            world.await(store.put(retained("old"), new RetainedStore.Origin.Backend(now - 10)), PATIENCE);
+
+            assertThat(world.await(store.find(new TopicFilter("t"), null, 1), PATIENCE)
+                            .messages())
+                    .extracting(message -> message.payload().utf8())
+                    .containsExactly("new");
+        }
+    }
+
+    private static Message retained(String text) {
+        return new Message(
+                new TopicName("t"), Payload.of(text.getBytes(StandardCharsets.UTF_8)), Qos.AT_LEAST_ONCE, true, null);
     }
 
     private static final class Run {
