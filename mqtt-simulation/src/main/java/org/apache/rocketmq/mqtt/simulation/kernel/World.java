@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.kernel;
 
+import java.nio.charset.StandardCharsets;
+import com.google.common.base.CharMatcher;
+import io.netty.buffer.ByteBuf;
+import java.net.InetSocketAddress;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -208,6 +212,15 @@ public final class World implements AutoCloseable {
         log.print(now, text, null);
     }
 
+/** Only the size counts for the hash, because the version of the build is among the bytes. */
+public void traceWrite(InetSocketAddress to, ByteBuf bytes) {
+trace(bytes.readableBytes());
+if (log.showsTasks()) {
+String text = CharMatcher.inRange(' ', '~').negate().replaceFrom(bytes.toString(StandardCharsets.ISO_8859_1), '.');
+log.print(now, "writes to " + to + ": " + text, null);
+}
+}
+
     public void trace(long value) {
         hash = SeededRandom.mix(hash + value);
     }
@@ -217,7 +230,7 @@ public final class World implements AutoCloseable {
         return hash;
     }
 
-    /** Prints notes and the logs of the product. {@link Level#TRACE} adds each task. */
+    /** Prints notes and the logs of the product. {@link Level#TRACE} adds each task and each write. */
     public void logTo(Consumer<String> lines, Level level) {
         log.printTo(lines, level);
     }

@@ -75,7 +75,7 @@ final class TcpEnd {
             return;
         }
         int size = bytes.readableBytes();
-        out.link.world.trace(size);
+        out.link.world.traceWrite(other.address, bytes);
         window -= size;
         if (size > 1 && out.link.random.nextInt(WRITES_PER_SPLIT) == 0) {
             ByteBuf first = bytes.readBytes(out.link.random.nextInt(1, size));
