@@ -1,20 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.simulation.kernel;
 
-import java.nio.charset.StandardCharsets;
 import com.google.common.base.CharMatcher;
-import io.netty.buffer.ByteBuf;
-import java.net.InetSocketAddress;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.netty.buffer.ByteBuf;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,6 +36,11 @@ public final class World implements AutoCloseable {
     private static final long LIVELOCK_EVENTS = 1_000_000;
     private static final long LIVELOCK_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_FAILURES = 1000;
+
+    static {
+        // The unique keys of RocketMQ count from the start of the local month, and keys choose queues.
+        TimeZone.setDefault(TimeZone.getTimeZone(ZoneOffset.UTC));
+    }
 
     private final long seed;
     private final EventQueue queue = new EventQueue();
@@ -212,14 +219,16 @@ public final class World implements AutoCloseable {
         log.print(now, text, null);
     }
 
-/** Only the size counts for the hash, because the version of the build is among the bytes. */
-public void traceWrite(InetSocketAddress to, ByteBuf bytes) {
-trace(bytes.readableBytes());
-if (log.showsTasks()) {
-String text = CharMatcher.inRange(' ', '~').negate().replaceFrom(bytes.toString(StandardCharsets.ISO_8859_1), '.');
-log.print(now, "writes to " + to + ": " + text, null);
-}
-}
+    /** Only the size counts for the hash, because the version of the build is among the bytes. */
+    public void traceWrite(InetSocketAddress to, ByteBuf bytes) {
+        trace(bytes.readableBytes());
+        if (log.showsTasks()) {
+            String text = CharMatcher.inRange(' ', '~')
+                    .negate()
+                    .replaceFrom(bytes.toString(StandardCharsets.ISO_8859_1), '.');
+            log.print(now, "writes to " + to + ": " + text, null);
+        }
+    }
 
     public void trace(long value) {
         hash = SeededRandom.mix(hash + value);
