@@ -80,7 +80,7 @@ final class LateCopies {
                 });
     }
 
-    /** A reader has got these entries from memory, where none has a key. */
+    /** A reader has got these entries from memory, which has only messages that were sent once. */
     void pass(LightQueue queue, long first, int entries) {
         Range known = ranges.isEmpty() ? null : ranges.remove(End.at(queue, first));
         if (known != null) {
@@ -118,13 +118,16 @@ final class LateCopies {
         return queue.broker().positionOf(entry.getCommitLogOffset());
     }
 
-    /** The keys of consecutive entries. */
+    /** @param hasKeys false if it is known only by its unique key */
+private record Copy(long position, boolean hasKeys) {}
+
+/** The keys of consecutive entries. */
     private static final class Range {
         private long firstOffset;
         private long firstPosition;
 
-        /** With the log position of their latest copy; the oldest key comes first. */
-        private Map<String, Long> keys = new LinkedHashMap<>();
+        /** With their latest copy; the oldest key comes first. */
+        private Map<String, Copy> keys = new LinkedHashMap<>();
 
         Range(long firstOffset, long firstPosition) {
             this.firstOffset = firstOffset;
@@ -139,16 +142,18 @@ final class LateCopies {
             }
             OnceKeys once = OnceKeys.of(entry);
             if (once == null) {
-                if (keys.containsKey(MessageCodec.uniqueKey(entry)) && Reference.decode(entry) == null) {
-                    copies.add(position); // the first attempt of QoS 1, behind the second
-                }
+                String key = MessageCodec.uniqueKey(entry);
+Copy earlier = key == null || MessageCodec.isCopy(entry) ? null : keys.putIfAbsent(key, new Copy(position, false));
+if (earlier != null && earlier.hasKeys && Reference.decode(entry) == null) {
+copies.add(position); // the first attempt of QoS 1, behind the second
+}
                 return;
             }
             Reference reference = Reference.decode(entry, queue.name());
             for (int number : reference == null ? List.of(0) : reference.numbersIn(queue.name())) {
                 String key = once.keys().get(number);
-                Long earlier = key.isEmpty() ? null : keys.put(key, position + number);
-                if (earlier != null && earlier >= once.since()) {
+                Copy earlier = key.isEmpty() ? null : keys.put(key, new Copy(position + number, true));
+                if (earlier != null && earlier.position >= once.since()) {
                     copies.add(position + number);
                 }
             }

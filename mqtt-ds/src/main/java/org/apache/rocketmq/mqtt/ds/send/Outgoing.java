@@ -76,7 +76,8 @@ final class Outgoing {
     private boolean mayBeStored;
     private boolean mayHaveCopy;
     private long deadlineNanos;
-    private boolean hadTurn;
+    private boolean hadTurn; private @Nullable Broker lastBroker; private long copiesFrom; // a log position of the last broker
+
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
     private final Map<Broker, QueueAddress> unanswered = new HashMap<>(2);
     private boolean isRefusedInBatch;
@@ -138,18 +139,13 @@ final class Outgoing {
         return identity;
     }
 
-    /** Adds the keys for readers before a send. QoS 1 needs one only if an earlier send may be stored behind this one. */
-    void addKeysFor(Broker broker) {
-        if (!needsLightQueues()) {
-            return;
-        }
-        if (identity != null) {
-            new OnceKeys(Math.max(0, identity.since.at(broker.name())), identity.keys).writeTo(properties);
-        } else if (key == null && isUnanswered()) {
-            new OnceKeys(OnceKeys.NEVER, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")))
-                    .writeTo(properties);
-        }
-    }
+/** Adds the keys for readers before a send. QoS 1 needs one only if it is sent again. */
+void addKeysFor(Broker broker) {
+if (!needsLightQueues()) { return; }
+if (!broker.equals(lastBroker)) { lastBroker = broker; copiesFrom = Math.max(0, identity == null ? broker.mark() : identity.since.at(broker.name())); }
+if (identity != null) { new OnceKeys(copiesFrom, identity.keys).writeTo(properties); }
+else if (key == null && mayHaveCopy) { new OnceKeys(copiesFrom, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, ""))).writeTo(properties); }
+}
 
     /** No publisher waits for its acknowledgement. To be called before the message is added to its sender. */
     void allowWithoutSlave() {
@@ -187,7 +183,7 @@ final class Outgoing {
     }
 
     /** The broker has the message, and gets it again behind an earlier one. */
-    void sentAgain() {
+    void sentAgain() { copiesFrom = OnceKeys.NEVER;
         mayHaveCopy = true;
     }
 
