@@ -36,7 +36,10 @@ public final class Machine {
         return world;
     }
 
-    public String name() {
+    /** Saturates the processors: see {@link SimProcess#slowDown}. */
+public void slowDown(Duration maxLag, Duration time) { processes.forEach(process -> process.slowDown(maxLag, time)); }
+
+public String name() {
         return name;
     }
 
