@@ -365,6 +365,9 @@ public final class PublishStore {
                     message.topic());
             return CompletableFuture.completedStage(null);
         }
+        if (history != null && history.isWithdrawn(message)) {
+            return connectionEnded(message);
+        }
         if (once == null) {
             return invoke(() -> history == null ? store.append(message) : store.append(message, history));
         }

@@ -18,6 +18,7 @@ public final class PublishHistory {
     private static final float USUAL_LOAD = 0.75f;
 
     private @Nullable Map<TopicName, String> brokers; // null until the first message
+    private volatile boolean isWithdrawn;
 
     /**
      * A message was stored. Returns whether subscribers may get it before they could read it from the broker.
@@ -43,5 +44,15 @@ public final class PublishHistory {
         if (brokers != null) {
             brokers.remove(topic);
         }
+    }
+
+    /** A message has failed, and the client sends it again on its next connection, together with all later ones. */
+    public void withdraw() {
+        isWithdrawn = true;
+    }
+
+    /** Whether the store must not begin with a message, which would overtake one that has failed [MQTT-4.6.0-5]. */
+    public boolean isWithdrawn(Message message) {
+        return isWithdrawn && message.qos() != Qos.AT_MOST_ONCE;
     }
 }

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.common.runtime;
 
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects pauses of the whole process, for example by suspension, garbage collection or lack of CPU time. After a
@@ -18,10 +19,14 @@ public sealed class PauseDetector permits Stalls {
     /** Shorter delays are normal scheduling and do not count. */
     private static final long MIN_PAUSE_NANOS = 500_000_000L;
 
+    /** A saturated host has shorter pauses all the time. */
+    private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
+
     private final LongSupplier clock;
     // tick() writes these in this order, and pausedSince() reads them in reverse order
     private volatile long pauseEnded;
     private volatile boolean hasPaused;
+    private volatile @Nullable Long suspensionEnded;
     private volatile long lastTick;
     private volatile boolean ticking;
 
@@ -44,6 +49,9 @@ public sealed class PauseDetector permits Stalls {
         if (ticking && isPause(lastTick, now)) {
             pauseEnded = now;
             hasPaused = true;
+            if (now - lastTick >= MIN_SUSPENSION_NANOS) {
+                suspensionEnded = now;
+            }
         }
         lastTick = now;
         ticking = true;
@@ -56,6 +64,16 @@ public sealed class PauseDetector permits Stalls {
         }
         long tick = lastTick;
         return isPause(tick, now()) || (hasPaused && pauseEnded - time > 0);
+    }
+
+    /** Like {@link #pausedSince}, for pauses of two seconds or more. */
+    public boolean suspendedSince(long time) {
+        if (!ticking) {
+            return false;
+        }
+        long tick = lastTick;
+        Long ended = suspensionEnded;
+        return now() - tick >= MIN_SUSPENSION_NANOS || (ended != null && ended - time > 0);
     }
 
     private static boolean isPause(long from, long to) {

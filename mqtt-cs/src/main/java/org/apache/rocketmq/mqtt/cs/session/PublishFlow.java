@@ -479,6 +479,7 @@ final class PublishFlow {
         PublishPermit present = permit;
         return appended.whenComplete((stored, fault) -> {
             if (fault != null && !canSayRefused(message, fault)) {
+                history.withdraw();
                 present.end();
             }
         });

@@ -119,9 +119,9 @@ final class LateCopies {
     }
 
     /** @param hasKeys false if it is known only by its unique key */
-private record Copy(long position, boolean hasKeys) {}
+    private record Copy(long position, boolean hasKeys) {}
 
-/** The keys of consecutive entries. */
+    /** The keys of consecutive entries. */
     private static final class Range {
         private long firstOffset;
         private long firstPosition;
@@ -143,10 +143,12 @@ private record Copy(long position, boolean hasKeys) {}
             OnceKeys once = OnceKeys.of(entry);
             if (once == null) {
                 String key = MessageCodec.uniqueKey(entry);
-Copy earlier = key == null || MessageCodec.isCopy(entry) ? null : keys.putIfAbsent(key, new Copy(position, false));
-if (earlier != null && earlier.hasKeys && Reference.decode(entry) == null) {
-copies.add(position); // the first attempt of QoS 1, behind the second
-}
+                Copy earlier = key == null || MessageCodec.isCopy(entry)
+                        ? null
+                        : keys.putIfAbsent(key, new Copy(position, false));
+                if (earlier != null && earlier.hasKeys && Reference.decode(entry) == null) {
+                    copies.add(position); // the first attempt of QoS 1, behind the second
+                }
                 return;
             }
             Reference reference = Reference.decode(entry, queue.name());

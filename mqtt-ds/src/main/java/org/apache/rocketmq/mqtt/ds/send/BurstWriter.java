@@ -188,6 +188,7 @@ final class BurstWriter {
         BooleanSupplier permit = () -> messages.stream().allMatch(Unlisted::mayBeReferencedNow);
         Reference content = new Reference(id, targets, bits).withLifetimesOf(published);
         Outgoing reference = senders.outgoing(content, broker, false, permit);
+        reference.ignorePauses();
         reference.identify(identityOf(messages));
         senders.unconfirmed()
                 .addTo(reference, messages.get(0).publication().message().publisher());

@@ -172,7 +172,7 @@ public final class LmqMessageStore implements MessageStore {
 
     @Override
     public CompletionStage<Void> append(Message message, PublishHistory history) {
-        return append(message, null, settings.deliverFromMemory() ? history : null);
+        return append(message, null, history);
     }
 
     @Override
@@ -384,7 +384,9 @@ public final class LmqMessageStore implements MessageStore {
 
     /** Keeps only the order of the message's topic. */
     private void storeAtOnce(Publication publication) {
-        senders.store(publication).whenComplete((stored, fault) -> publication.finish(fault));
+        if (!publication.failIfWithdrawn()) {
+            senders.store(publication).whenComplete((stored, fault) -> publication.finish(fault));
+        }
     }
 
     /** Starts to store a message, unless it is too large or there is no memory left. */

@@ -69,6 +69,7 @@ final class Outgoing {
 
     private @Nullable Broker onlyBroker; // set before the sender owns the message
     private @Nullable Identity identity; // set before the sender owns the message
+    private boolean hasOwnKey; // set before the sender owns the message
     private boolean needsSlave = true; // set before the sender owns the message
     private @Nullable Search earlySearch; // set before the sender owns the message
 
@@ -76,7 +77,10 @@ final class Outgoing {
     private boolean mayBeStored;
     private boolean mayHaveCopy;
     private long deadlineNanos;
-    private boolean hadTurn; private @Nullable Broker lastBroker; private long copiesFrom; // a log position of the last broker
+    private boolean hadTurn;
+    private boolean wasSearchedFor;
+    private @Nullable Broker lastBroker;
+    private long copiesFrom; // a log position of the last broker
 
     private long notStoredAt; // no broker had the message at this time of the PauseDetector
     private final Map<Broker, QueueAddress> unanswered = new HashMap<>(2);
@@ -139,13 +143,27 @@ final class Outgoing {
         return identity;
     }
 
-/** Adds the keys for readers before a send. QoS 1 needs one only if it is sent again. */
-void addKeysFor(Broker broker) {
-if (!needsLightQueues()) { return; }
-if (!broker.equals(lastBroker)) { lastBroker = broker; copiesFrom = Math.max(0, identity == null ? broker.mark() : identity.since.at(broker.name())); }
-if (identity != null) { new OnceKeys(copiesFrom, identity.keys).writeTo(properties); }
-else if (key == null && mayHaveCopy) { new OnceKeys(copiesFrom, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, ""))).writeTo(properties); }
-}
+    /** Adds the keys for readers before a send. QoS 1 needs one only if it is sent again. */
+    void addKeysFor(Broker broker) {
+        if (!needsLightQueues()) {
+            return;
+        }
+        if (!broker.equals(lastBroker)) {
+            lastBroker = broker;
+            copiesFrom = Math.max(0, identity == null ? broker.mark() : identity.since.at(broker.name()));
+        }
+        if (identity != null) {
+            new OnceKeys(copiesFrom, identity.keys).writeTo(properties);
+        } else if (key == null && mayHaveCopy) {
+            new OnceKeys(copiesFrom, List.of(properties.getOrDefault(MessageProperties.UNIQUE_KEY, "")))
+                    .writeTo(properties);
+        }
+    }
+
+    /** No other gateway uses its key. To be called before the message is added to its sender. */
+    void ignorePauses() {
+        hasOwnKey = true;
+    }
 
     /** No publisher waits for its acknowledgement. To be called before the message is added to its sender. */
     void allowWithoutSlave() {
@@ -183,7 +201,8 @@ else if (key == null && mayHaveCopy) { new OnceKeys(copiesFrom, List.of(properti
     }
 
     /** The broker has the message, and gets it again behind an earlier one. */
-    void sentAgain() { copiesFrom = OnceKeys.NEVER;
+    void sentAgain() {
+        copiesFrom = OnceKeys.NEVER;
         mayHaveCopy = true;
     }
 
@@ -205,6 +224,7 @@ else if (key == null && mayHaveCopy) { new OnceKeys(copiesFrom, List.of(properti
     void notFound(long searchStartedAt) {
         mayBeStored = false;
         notStoredAt = searchStartedAt;
+        wasSearchedFor = true;
         unanswered.clear();
     }
 
@@ -240,11 +260,14 @@ else if (key == null && mayHaveCopy) { new OnceKeys(copiesFrom, List.of(properti
 
     /**
      * The key to search for before the next send; null if none is needed. While this process was paused, the client may
-     * have moved to another gateway, which may have stored the message.
+     * have moved to another gateway, which may have stored the message. A short pause does not void a search, or a
+     * saturated host would never finish one.
      */
     @Nullable
     String keyToFind(PauseDetector pauses) {
-        mayBeStored |= key != null && pauses.pausedSince(notStoredAt);
+        mayBeStored |= key != null
+                && !hasOwnKey
+                && (wasSearchedFor ? pauses.suspendedSince(notStoredAt) : pauses.pausedSince(notStoredAt));
         return mayBeStored || !unanswered.isEmpty() ? key : null;
     }
 

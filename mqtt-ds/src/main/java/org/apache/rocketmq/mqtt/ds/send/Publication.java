@@ -73,6 +73,16 @@ record Publication(
         return comesAgainAfter(fault) ? fault : null;
     }
 
+    /** For a message that has waited elsewhere while an earlier one failed. Returns whether it is finished now. */
+    boolean failIfWithdrawn() {
+        boolean isWithdrawn = history != null && history.isWithdrawn(message);
+        if (isWithdrawn) {
+            finish(new GatewayException(
+                    Category.UNWANTED, "topic " + message.topic() + ": an earlier message has failed"));
+        }
+        return isWithdrawn;
+    }
+
     void finish(@Nullable Throwable fault) {
         if (fault == null) {
             done.complete(null);

@@ -72,6 +72,10 @@ final class PublisherSequence extends Owners.Owner<Publication> {
 
     @Override
     void add(Publication publication) {
+        if (publication.failIfWithdrawn()) {
+            run();
+            return;
+        }
         waiting.addLast(publication);
         if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
             shared.runAfterInput(this); // the packets that came with it can join its burst

@@ -217,10 +217,10 @@ record Senders(
      *
      * @param stored null if storing failed, or if subscribers have to read the message in any case
      */
-    private static boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
+    private boolean isAvailableEarly(Publication publication, @Nullable Stored stored) {
         Message message = publication.message();
         PublishHistory history = publication.history();
-        if (history == null) {
+        if (history == null || !settings.deliverFromMemory()) {
             return false;
         }
         if (stored == null || stored.position() == ArrivalListener.UNKNOWN) {

@@ -141,13 +141,15 @@ final class LateCopiesTest {
         assertThat(delivered(0, 3)).containsExactly(0L, 100L);
     }
 
-    @Test void skipsASecondAttemptOfQos1IfTheFirstIsStored() throws Exception {
-contents.put(0, MessageCodec.encode(MESSAGE, "a")); store(2, 0, "a");
+    @Test
+    void skipsASecondAttemptOfQos1IfTheFirstIsStored() throws Exception {
+        contents.put(0, MessageCodec.encode(MESSAGE, "a"));
+        store(2, 0, "a");
 
-assertThat(delivered(1, 2)).containsExactly(100L);
-}
+        assertThat(delivered(1, 2)).containsExactly(100L);
+    }
 
-@Test
+    @Test
     void skipsOnlyThoseMessagesOfABurstThatItsQueueHas() throws Exception {
         Reference reference = new Reference(
                 "t.key",

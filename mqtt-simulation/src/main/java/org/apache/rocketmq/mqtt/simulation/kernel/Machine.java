@@ -37,9 +37,11 @@ public final class Machine {
     }
 
     /** Saturates the processors: see {@link SimProcess#slowDown}. */
-public void slowDown(Duration maxLag, Duration time) { processes.forEach(process -> process.slowDown(maxLag, time)); }
+    public void slowDown(Duration maxLag, Duration time) {
+        processes.forEach(process -> process.slowDown(maxLag, time));
+    }
 
-public String name() {
+    public String name() {
         return name;
     }
 
