@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Qos;
 import org.apache.rocketmq.mqtt.common.port.InMemoryRoutes;
+import org.apache.rocketmq.mqtt.common.port.PublishHistory;
 import org.apache.rocketmq.mqtt.ds.TestGateways.Gateway;
 import org.apache.rocketmq.mqtt.ds.format.MessageProperties;
 import org.apache.rocketmq.mqtt.embedded.SdkClients;
@@ -96,24 +96,26 @@ final class StaleRoutesTest {
         assertThat(current.meters.count("mqtt_store_route_requests")).isZero();
     }
 
-    @Test void messageThatWaitsForRoutesDoesNotOvertakeOneThatFailsMeanwhile_MQTT_4_6_0_5() throws Exception {
-Subscriber all = kept(current.subscribe(first + "/#"));
-CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
-current.lag.catchUp = () -> caughtUp;
-current.lag.hasAllFilters = false;
-PublishHistory connection = new PublishHistory();
-CompletionStage<Void> held = current.server.store().append(DeviceMessage.of(first + "/a", "2", Qos.AT_LEAST_ONCE), connection);
+    @Test
+    void messageThatWaitsForRoutesDoesNotOvertakeOneThatFailsMeanwhile_MQTT_4_6_0_5() throws Exception {
+        Subscriber all = kept(current.subscribe(first + "/#"));
+        CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+        current.lag.catchUp = () -> caughtUp;
+        current.lag.hasAllFilters = false;
+        PublishHistory connection = new PublishHistory();
+        CompletionStage<Void> held =
+                current.server.store().append(DeviceMessage.of(first + "/a", "2", Qos.AT_LEAST_ONCE), connection);
 
-connection.withdraw();
-current.lag.hasAllFilters = true;
-caughtUp.complete(true);
+        connection.withdraw();
+        current.lag.hasAllFilters = true;
+        caughtUp.complete(true);
 
-assertThat(held).failsWithin(PATIENCE);
-done(publish(current, "/a", "1"));
-expect(all, List.of("1"));
-}
+        assertThat(held).failsWithin(PATIENCE);
+        done(publish(current, "/a", "1"));
+        expect(all, List.of("1"));
+    }
 
-@Test
+    @Test
     void laterSubscriberGetsNoMessageOfARunThatHasKeptItsLease() throws Exception {
         current.lag.run = current.member.find(current.name).orElseThrow().incarnation();
         current.lag.cutOff();

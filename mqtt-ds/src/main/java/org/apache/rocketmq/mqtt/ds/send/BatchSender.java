@@ -157,7 +157,11 @@ final class BatchSender {
             if (waiting.size() > groups.size()) {
                 return; // they are sent with the first ones, or after them
             }
-            loop.post(this::sendWaiting); // other clients of the loop may add theirs
+            if (loop == loops.main) {
+                sendWaiting();
+            } else {
+                loop.post(this::sendWaiting); // other clients of the loop may add theirs
+            }
         }
 
         private void sendWaiting() {

@@ -26,6 +26,10 @@ final class Owners<K, T> {
 
         abstract void add(T item);
 
+        boolean isAtFirstItem() {
+            return taken == 1;
+        }
+
         private void take(T item) {
             taken++;
             add(item);

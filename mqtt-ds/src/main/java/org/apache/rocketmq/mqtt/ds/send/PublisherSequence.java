@@ -77,7 +77,9 @@ final class PublisherSequence extends Owners.Owner<Publication> {
             return;
         }
         waiting.addLast(publication);
-        if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
+        if (isAtFirstItem() && loop == senders.context().loops().main) {
+            run(); // no packets come with it
+        } else if (waiting.size() == 1) { // otherwise the step that takes the first one goes on
             shared.runAfterInput(this); // the packets that came with it can join its burst
         }
     }

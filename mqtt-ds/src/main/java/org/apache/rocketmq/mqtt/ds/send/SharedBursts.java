@@ -44,6 +44,10 @@ final class SharedBursts {
     /** Runs a sequence when its loop, which calls this, has handled all input that is there. */
     void runAfterInput(PublisherSequence sequence) {
         SendLoop loop = sequence.loop;
+        if (loop == senders.context().loops().main) { // it has no input of clients to share
+            loop.post(sequence::run);
+            return;
+        }
         Set<PublisherSequence> sequences = ready.computeIfAbsent(loop, first -> new LinkedHashSet<>());
         if (sequences.add(sequence) && sequences.size() == 1) {
             loop.post(() -> run(ready.remove(loop)));

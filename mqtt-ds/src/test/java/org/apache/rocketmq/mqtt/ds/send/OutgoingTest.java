@@ -69,15 +69,16 @@ final class OutgoingTest {
         assertThat(withoutKey.keyToFind(pauses)).isNull();
     }
 
-    @Test void aShortPauseDoesNotVoidASearch() {
-pauses.tick();
-Outgoing message = pending(deduplication(true));
-message.notFound(pauses.now());
-clock.addAndGet(Duration.ofSeconds(1).toNanos());
-assertThat(message.keyToFind(pauses)).isNull();
-}
+    @Test
+    void aShortPauseDoesNotVoidASearch() {
+        pauses.tick();
+        Outgoing message = pending(deduplication(true));
+        message.notFound(pauses.now());
+        clock.addAndGet(Duration.ofSeconds(1).toNanos());
+        assertThat(message.keyToFind(pauses)).isNull();
+    }
 
-@Test
+    @Test
     void countsPropertiesAsMemory() {
         Map<String, String> properties = Map.of("mqttUserProperties", "x".repeat(10_000));
         Outgoing message = new Outgoing(properties, new byte[1_000], null, false, 0, 0, Host.system());
