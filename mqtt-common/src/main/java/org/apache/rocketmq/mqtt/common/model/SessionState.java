@@ -97,7 +97,7 @@ public record SessionState(
 
     /** Returns the state with the given positions of queues that have none yet. */
     public SessionState withMissing(Map<QueueName, StartPoint> starts) {
-        Map<QueueName, StartPoint> all = new HashMap<>(starts);
+        Map<QueueName, StartPoint> all = new LinkedHashMap<>(starts);
         all.putAll(positions);
         return new SessionState(subscriptions, all, inflight, received, options, sentAhead, offsets);
     }
@@ -106,14 +106,14 @@ public record SessionState(
         if (changes.isEmpty()) {
             return this;
         }
-        Map<TopicFilter, Qos> newSubscriptions = new HashMap<>(subscriptions);
-        Map<QueueName, StartPoint> newPositions = new HashMap<>(positions);
+        Map<TopicFilter, Qos> newSubscriptions = new LinkedHashMap<>(subscriptions);
+        Map<QueueName, StartPoint> newPositions = new LinkedHashMap<>(positions);
         Map<Integer, Delivery> newInflight = new LinkedHashMap<>();
         inflight.forEach(delivery -> newInflight.put(delivery.packetId(), delivery));
-        Map<Integer, String> newReceived = new HashMap<>(received);
-        Map<TopicFilter, SubscriptionOptions> newOptions = new HashMap<>(options);
-        Map<QueueName, Map<String, List<Long>>> newAhead = new HashMap<>(sentAhead);
-        Map<QueueName, Map<String, Long>> newOffsets = new HashMap<>(offsets);
+        Map<Integer, String> newReceived = new LinkedHashMap<>(received);
+        Map<TopicFilter, SubscriptionOptions> newOptions = new LinkedHashMap<>(options);
+        Map<QueueName, Map<String, List<Long>>> newAhead = new LinkedHashMap<>(sentAhead);
+        Map<QueueName, Map<String, Long>> newOffsets = new LinkedHashMap<>(offsets);
         for (SessionChange change : changes) {
             changeOffsets(change, newPositions, newOffsets);
             if (change instanceof SessionChange.Subscribed subscribed) {
@@ -172,13 +172,13 @@ public record SessionState(
         if (change instanceof SessionChange.Unsubscribed unsubscribed) {
             all.remove(unsubscribed.queue());
         } else if (change instanceof SessionChange.ReachedOffset reached && positions.containsKey(reached.queue())) {
-            Map<String, Long> byBroker = new HashMap<>(all.getOrDefault(reached.queue(), Map.of()));
+            Map<String, Long> byBroker = new LinkedHashMap<>(all.getOrDefault(reached.queue(), Map.of()));
             byBroker.put(reached.broker(), reached.offset());
             all.put(reached.queue(), Ordered.copyOf(byBroker));
         } else if (change instanceof SessionChange.Moved moved
                 && positions.getOrDefault(moved.queue(), StartPoint.EARLIEST).at(moved.broker()) != moved.place()) {
             all.computeIfPresent(moved.queue(), (queue, before) -> {
-                Map<String, Long> others = new HashMap<>(before);
+                Map<String, Long> others = new LinkedHashMap<>(before);
                 others.remove(moved.broker());
                 return others.isEmpty() ? null : Ordered.copyOf(others);
             });
@@ -195,7 +195,7 @@ public record SessionState(
             return;
         }
         long from = position.at(ahead.broker());
-        Map<String, List<Long>> byBroker = new HashMap<>(all.getOrDefault(ahead.queue(), Map.of()));
+        Map<String, List<Long>> byBroker = new LinkedHashMap<>(all.getOrDefault(ahead.queue(), Map.of()));
         byBroker.put(
                 ahead.broker(),
                 ahead.places().stream().filter(place -> place >= from).toList());

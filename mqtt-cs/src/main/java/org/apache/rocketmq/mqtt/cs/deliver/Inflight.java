@@ -4,8 +4,8 @@ package org.apache.rocketmq.mqtt.cs.deliver;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -254,7 +254,7 @@ final class Inflight {
                 unsent,
                 List.copyOf(overdue.keySet()),
                 Stream.concat(givenBack.stream(), ofGroups.stream()).toList(),
-                new HashMap<>(moved));
+                new LinkedHashMap<>(moved));
     }
 
     void restore(List<Delivery> all, DeliveryMemory.PacketIds ids) {

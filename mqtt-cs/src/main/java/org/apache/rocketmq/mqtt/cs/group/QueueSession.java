@@ -4,6 +4,7 @@ package org.apache.rocketmq.mqtt.cs.group;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -264,7 +265,7 @@ final class QueueSession extends GroupSession {
     /** Moves all positions to the present. */
     CompletionStage<Void> skipAll(QueueDefinition definition) {
         return now(definition.filters().get(0)).thenCompose(now -> {
-            new HashMap<>(subscriptions).forEach((filter, subscription) -> {
+            new LinkedHashMap<>(subscriptions).forEach((filter, subscription) -> {
                 StartPoint from = notBefore(subscription, now);
                 unsubscribe(filter);
                 add(filter, from);
@@ -276,7 +277,7 @@ final class QueueSession extends GroupSession {
 
     /** The point is old for a broker that did not answer. */
     private static StartPoint notBefore(QueueSubscription subscription, StartPoint point) {
-        Map<String, Long> latest = new HashMap<>(point.marks());
+        Map<String, Long> latest = new LinkedHashMap<>(point.marks());
         subscription.position().next().marks().forEach((broker, at) -> latest.merge(broker, at, Math::max));
         return new StartPoint(latest);
     }

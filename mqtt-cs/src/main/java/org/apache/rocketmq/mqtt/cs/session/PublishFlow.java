@@ -5,8 +5,8 @@ import static org.apache.rocketmq.mqtt.cs.ProtocolOptions.MAX_UNRELEASED;
 
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -121,7 +121,7 @@ final class PublishFlow {
     /** @param received QoS 2 messages that earlier connections received and the client has not released */
     void resume(Map<Integer, String> received) {
         if (!received.isEmpty()) {
-            earlierUnreleased = new HashMap<>(received);
+            earlierUnreleased = new LinkedHashMap<>(received);
         }
     }
 

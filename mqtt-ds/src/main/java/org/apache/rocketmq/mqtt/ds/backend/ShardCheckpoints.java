@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.backend;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -53,7 +54,7 @@ final class ShardCheckpoints {
 
     /** Removes the checkpoints of a topic without readers. The next save neither writes nor deletes them. */
     Map<String, AtomicLong> take(String handler, String topic) {
-        Map<String, AtomicLong> taken = new HashMap<>(current);
+        Map<String, AtomicLong> taken = new LinkedHashMap<>(current);
         taken.keySet().removeIf(name -> !isOf(handler, topic::equals, name));
         current.keySet().removeAll(taken.keySet());
         saved.keySet().removeAll(taken.keySet());

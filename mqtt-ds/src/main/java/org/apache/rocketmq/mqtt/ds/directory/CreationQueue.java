@@ -3,7 +3,7 @@ package org.apache.rocketmq.mqtt.ds.directory;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -169,7 +169,7 @@ final class CreationQueue {
     private CompletionStage<Void> createAll(List<String> granted) {
         List<CompletionStage<Boolean>> creations = new ArrayList<>();
         long now = nanos.getAsLong();
-        new HashMap<>(waiting).forEach((topic, request) -> {
+        new LinkedHashMap<>(waiting).forEach((topic, request) -> {
             CompletableFuture<Outcome> outcome = request.outcome();
             if (granted.contains(topic)) {
                 waiting.remove(topic);

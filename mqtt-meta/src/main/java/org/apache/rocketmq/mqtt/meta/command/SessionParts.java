@@ -2,7 +2,7 @@
 package org.apache.rocketmq.mqtt.meta.command;
 
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -103,7 +103,7 @@ public final class SessionParts {
     }
 
     private static <K, V> Map<K, V> all(List<SessionState> parts, Function<SessionState, Map<K, V>> component) {
-        Map<K, V> all = new HashMap<>();
+        Map<K, V> all = new LinkedHashMap<>();
         parts.forEach(part -> all.putAll(component.apply(part)));
         return all;
     }
