@@ -62,11 +62,7 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
         List<Connection> connections = subscription.session.connections.stream()
                 .filter(connection -> kept || connection.accepted < message.sent)
                 .toList();
-        Supplier<Optional<Excuse>> excuse = () -> excuses.loss(message, subscription)
-                .or(() -> message.qos == 0 && message.isDirect() && message.deliveries.isEmpty()
-                        ? excuses.noService(
-                                message.attempts.get(0).connection(), true, message.sent, published(message) + SECOND)
-                        : Optional.empty());
+        Supplier<Optional<Excuse>> excuse = () -> excuses.loss(message, subscription);
         if (message.expirySeconds == 0
                 && subscription.until() == NEVER
                 && (kept || connections.stream().anyMatch(connection -> connection.end == null))) {

@@ -45,8 +45,7 @@ record RepeatCheck(History history, Excuses excuses, Verdict verdict) {
                 verdict.await(
                         "not-resent",
                         done,
-                        () -> excuses.destroyed(delivery.message)
-                                .or(() -> Excuse.BROKER_LOST_ENTRY.when(delivery.message.entryDestroyed != NEVER)),
+                        () -> excuses.notResent(delivery.message),
                         () -> delivery + ", was not acknowledged, and did not come again");
             }
         }

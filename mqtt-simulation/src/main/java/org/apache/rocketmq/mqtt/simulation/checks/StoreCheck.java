@@ -25,7 +25,7 @@ record StoreCheck(History history, Excuses excuses, Verdict verdict) {
             verdict.await(
                     "not-stored",
                     message.copies() > 0,
-                    () -> excuses.destroyed(message),
+                    () -> excuses.notStored(message),
                     () -> message + " was acknowledged, but no broker has it");
         } else if (message.isDirect()) {
             unacknowledged(message);

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -138,7 +140,7 @@ public final class Run {
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
                 plan.variant().brokers().size(),
-                !settings.metadata().holdsFeatures());
+                !settings.metadata().holdsFeatures(), plan.variant().keys().containsKey("waitForSlave") && plan.steps().stream().noneMatch(step -> step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
     }
 
     private Clients newClients() {

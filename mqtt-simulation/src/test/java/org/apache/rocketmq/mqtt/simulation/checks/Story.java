@@ -24,7 +24,7 @@ final class Story {
     final History history = new History(() -> now += SECOND / 1000);
     final Checks checks = new Checks(
             history,
-            new Limits(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), 1, true),
+            new Limits(Duration.ofSeconds(10), Duration.ofSeconds(1), Duration.ofSeconds(30), 1, true, false),
             () -> faults);
     final Connection publisher = connect(Profile.of("publisher", Profile.Protocol.MQTT3, 0, 0));
 
