@@ -34,7 +34,8 @@ record Excuses(History history, Limits limits, Disturbances faults) {
 
     /** A copy that is stored again after the loss must be delivered. */
     Optional<Excuse> destroyed(Message message) {
-        return Excuse.BROKER_LOST_MESSAGE.when(message.destroyed && message.copies() == 0);
+        return Excuse.BROKER_LOST_MESSAGE.when(
+                message.destroyed && (message.copies() == 0 || message.stored.size() == 1));
     }
 
     Optional<Excuse> loss(Message message, Subscription subscription) {
@@ -49,7 +50,9 @@ record Excuses(History history, Limits limits, Disturbances faults) {
                                         message.entryDestroyed + SWEEP,
                                         GATEWAY_CRASHED,
                                         GATEWAY_STOPPED))))
-                .or(() -> unfinished(message)).or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription))).or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && mayLackRoute(message, subscription)))
+                .or(() -> unfinished(message))
+                .or(() -> Excuse.LEASE_LOST.when(mayBeEarlierWill(message, subscription)))
+                .or(() -> Excuse.LEASE_LOST.when(!limits.routeRequests() && mayLackRoute(message, subscription)))
                 .or(() -> Excuse.LEASE_LOST.when(!subscription.session.client.isPersistent()
                         && subscription.type != Subscription.Type.SHARED
                         && subscription.session.ended != NEVER
@@ -57,22 +60,30 @@ record Excuses(History history, Limits limits, Disturbances faults) {
     }
 
     /** Without an acknowledgement, only a delivery shows that the gateway has finished storing a message. */
-private Optional<Excuse> unfinished(Message message) {
-return message.qos == 0 && message.isDirect() && message.deliveries.isEmpty() ? noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message)) : Optional.empty();
-}
+    private Optional<Excuse> unfinished(Message message) {
+        return message.qos == 0 && message.isDirect() && message.deliveries.isEmpty()
+                ? noService(message.attempts.get(0).connection(), true, message.sent, storedBy(message))
+                : Optional.empty();
+    }
 
-/** A will is due at the end of its gateway's lease, even if the client still gets answers there. */
-private boolean mayBeEarlierWill(Message message, Subscription subscription) {
-return message.origin == Message.Origin.WILL && mayLoseLease(message.attempts.get(0).connection().gateway, subscription.granted, subscription.granted);
-}
+    /** A will is due at the end of its gateway's lease, even if the client still gets answers there. */
+    private boolean mayBeEarlierWill(Message message, Subscription subscription) {
+        return message.origin == Message.Origin.WILL
+                && mayLoseLease(
+                        message.attempts.get(0).connection().gateway, subscription.granted, subscription.granted);
+    }
 
-/** For an acknowledged message that no master has. */
-Optional<Excuse> notStored(Message message) { return limits.keepsAcknowledged() ? Optional.empty() : destroyed(message); }
+    /** For an acknowledged message that no master has. */
+    Optional<Excuse> notStored(Message message) {
+        return limits.keepsAcknowledged() ? Optional.empty() : destroyed(message);
+    }
 
-/** For a message in flight that the next connection did not get. */
-Optional<Excuse> notResent(Message message) { return destroyed(message).or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER)); }
+    /** For a message in flight that the next connection did not get. */
+    Optional<Excuse> notResent(Message message) {
+        return destroyed(message).or(() -> Excuse.BROKER_LOST_ENTRY.when(message.entryDestroyed != NEVER));
+    }
 
-/** A message of QoS 2 ends with the session of the member to which it was sent. */
+    /** A message of QoS 2 ends with the session of the member to which it was sent. */
     Optional<Excuse> groupLoss(Message message, List<Subscription> members) {
         return loss(message, members.get(0))
                 .or(() -> Excuse.MEMBER_SESSION_ENDED.when(message.qos == 2

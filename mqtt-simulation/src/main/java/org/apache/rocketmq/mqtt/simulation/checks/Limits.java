@@ -10,4 +10,9 @@ import java.time.Duration;
  * @param keepsAcknowledged whether acknowledgements wait for a slave, and no broker loses power
  */
 public record Limits(
-        Duration lease, Duration commitInterval, Duration retryInterval, int brokers, boolean routeRequests, boolean keepsAcknowledged) {}
+        Duration lease,
+        Duration commitInterval,
+        Duration retryInterval,
+        int brokers,
+        boolean routeRequests,
+        boolean keepsAcknowledged) {}

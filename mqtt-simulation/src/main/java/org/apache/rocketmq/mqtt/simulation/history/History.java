@@ -82,8 +82,8 @@ public final class History {
         return value.find() ? value.group(1) : "";
     }
 
-    public void lost(String topic, byte[] body) {
-        original(topic, body).ifPresent(message -> message.lostCopies++);
+    public void lost(String topic, byte[] body, boolean isLost) {
+        original(topic, body).ifPresent(message -> message.lostCopies += isLost ? 1 : -1);
     }
     /** The gateway's own topics have further copies, which consumers do not read. */
     private Optional<Message> original(String topic, byte[] body) {

@@ -129,11 +129,18 @@ public final class BrokerGroup {
     private void reportDestroyed(BrokerProcess master) {
         CommitLog log = master.server.log;
         if (roles.isCurrent(master) && master.epoch() > 1) {
-            List<StoredMessage> lost =
-                    stored.stream().filter(each -> !log.contains(each)).toList();
-            stored.removeAll(lost);
-            lost.forEach(cluster::lost);
-            lost.stream().filter(each -> each.wasShown).forEach(each -> cluster.destroyed(each, log));
+            for (StoredMessage each : stored) {
+                // A former master can still confirm its diverged messages, and brings them back if it is promoted
+                // again.
+                if (each.isLost == log.contains(each)) {
+                    each.isLost = !each.isLost;
+                    cluster.lost(each);
+                }
+                if (each.isLost && each.wasShown && !each.isReported) {
+                    each.isReported = true;
+                    cluster.destroyed(each, log);
+                }
+            }
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageConst;
@@ -36,7 +37,7 @@ public final class RocketMq {
 
     private final List<BrokerGroup> brokers = new ArrayList<>();
     private Consumer<StoredMessage> onStored = message -> {};
-    private Consumer<StoredMessage> onLost = message -> {};
+    private BiConsumer<StoredMessage, Boolean> onLost = (message, isLost) -> {};
     private Consumer<byte[]> onDestroyed = body -> {};
     private Consumer<byte[]> onEntryDestroyed = body -> {};
     private long sent;
@@ -147,13 +148,13 @@ public final class RocketMq {
         onEntryDestroyed = onEntryDestroyed.andThen(entry);
     }
 
-    /** Tells each stored message that a master lacks, even if no client has learned of it. */
-    public void onLost(Consumer<StoredMessage> listener) {
+    /** Tells each stored message that a master lacks, even if no client has learned of it; with false, that it is back. */
+    public void onLost(BiConsumer<StoredMessage, Boolean> listener) {
         onLost = onLost.andThen(listener);
     }
 
     void lost(StoredMessage message) {
-        onLost.accept(message);
+        onLost.accept(message, message.isLost);
     }
 
     void stored(StoredMessage message) {

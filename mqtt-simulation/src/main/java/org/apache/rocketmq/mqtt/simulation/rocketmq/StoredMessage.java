@@ -14,6 +14,10 @@ public final class StoredMessage {
     final List<QueueKey> queues;
     /** Whether a server has told a client that it is stored, or has put it into its index. */
     boolean wasShown;
+    /** Whether the current master lacks it. */
+    boolean isLost;
+    /** Whether it was reported as destroyed. */
+    boolean isReported;
 
     private final byte[] bytes;
 

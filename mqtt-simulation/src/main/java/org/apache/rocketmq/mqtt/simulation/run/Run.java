@@ -5,8 +5,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
-import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -23,12 +21,14 @@ import org.apache.rocketmq.mqtt.simulation.cluster.Cluster;
 import org.apache.rocketmq.mqtt.simulation.cluster.Variant;
 import org.apache.rocketmq.mqtt.simulation.faults.Fault;
 import org.apache.rocketmq.mqtt.simulation.faults.FaultLog;
+import org.apache.rocketmq.mqtt.simulation.faults.StorageFault;
 import org.apache.rocketmq.mqtt.simulation.history.History;
 import org.apache.rocketmq.mqtt.simulation.kernel.Failure;
 import org.apache.rocketmq.mqtt.simulation.kernel.Plan;
 import org.apache.rocketmq.mqtt.simulation.kernel.SimProcess;
 import org.apache.rocketmq.mqtt.simulation.kernel.Step;
 import org.apache.rocketmq.mqtt.simulation.kernel.World;
+import org.apache.rocketmq.mqtt.simulation.rocketmq.BrokerFault;
 import org.apache.rocketmq.mqtt.simulation.rocketmq.RocketMq;
 
 /** Starts a cluster, performs a plan, lets the faults heal, and judges what the clients have seen. Used once. */
@@ -140,7 +140,11 @@ public final class Run {
                 settings.connect().commitInterval(),
                 settings.connect().retryAfter(),
                 plan.variant().brokers().size(),
-                !settings.metadata().holdsFeatures(), plan.variant().keys().containsKey("waitForSlave") && plan.steps().stream().noneMatch(step -> step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
+                !settings.metadata().holdsFeatures(),
+                plan.variant().keys().containsKey("waitForSlave")
+                        && plan.steps().stream()
+                                .noneMatch(step ->
+                                        step instanceof StorageFault fault && fault.how() == BrokerFault.POWER_LOSS));
     }
 
     private Clients newClients() {
@@ -150,7 +154,7 @@ public final class Run {
         History history = clients.history();
         rocketMq.onDestroyed(history::destroyed, history::entryDestroyed);
         rocketMq.onStored(message -> history.stored(message.topic(), message.properties(), message.body()));
-        rocketMq.onLost(message -> history.lost(message.topic(), message.body()));
+        rocketMq.onLost((message, isLost) -> history.lost(message.topic(), message.body(), isLost));
         return clients;
     }
 

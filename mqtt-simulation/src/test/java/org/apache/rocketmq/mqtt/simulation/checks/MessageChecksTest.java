@@ -38,7 +38,7 @@ class MessageChecksTest {
         Message message = story.publish("a/1", 1);
         story.fault(BROKER_FAILED, ANY, 5);
         assertThat(story.findings()).containsExactly("lost");
-        story.history.lost("a", message.payload());
+        story.history.lost("a", message.payload(), true);
         assertThat(story.findings()).containsExactly("not-stored", "lost");
         story.history.destroyed(message.payload());
         assertThat(story.findings()).isEmpty();
