@@ -18,8 +18,8 @@ final class ShardCheckpoints {
     /** The checkpoint of a queue that was not read yet. In the metadata, it removes the checkpoint. */
     static final long NONE = -1;
 
-    private final Map<String, AtomicLong> current = new HashMap<>();
-    private final Map<String, Long> saved = new HashMap<>();
+    private final Map<String, AtomicLong> current = new LinkedHashMap<>();
+    private final Map<String, Long> saved = new LinkedHashMap<>();
 
     /** Takes over the checkpoints of the previous assignment: those among {@code found} of the shard's topics. */
     void load(Map<String, Long> found, String handler, Predicate<String> topics) {
