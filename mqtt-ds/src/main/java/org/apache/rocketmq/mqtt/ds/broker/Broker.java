@@ -57,7 +57,7 @@ public final class Broker {
     final IndexLag index = new IndexLag();
     final LightQueueUse lightQueues;
     final ReplicaChoice replicas;
-    volatile long generationWithoutLoss; // the latest one that this node started only as a precaution
+    volatile long generationWithoutLoss; // the latest one in which this node misses no known message
     volatile boolean isRocketMq; // it has told its version; the broker in memory has none, and no consume queues
     volatile boolean mayUseDLedger = true; // until its configuration is known
     volatile boolean hasQueuesInRocksDb;
@@ -77,8 +77,13 @@ public final class Broker {
     private final AtomicValue<BrokerServers> servers;
     private volatile boolean changesOrder;
     private volatile boolean isForgotten;
+    private volatile long listedGeneration;
     private volatile @Nullable BrokerProgress progress;
     private volatile @Nullable LogEnd logEnd;
+
+    private @Nullable Checked checked; // of the owner of the log checks
+
+    private record Checked(MasterTerm term, String address) {}
 
     /** What the broker answered to the latest request. */
     private record LogEnd(long askedAtNanos, long mark) {}
@@ -122,6 +127,7 @@ public final class Broker {
             isForgotten = false;
         }
         servers.update(now -> now.listed(addresses, masterAnswers, host.nanos()));
+        listedGeneration = logGeneration();
     }
 
     /** Whether the name server lists the master or a slave. */
@@ -158,6 +164,11 @@ public final class Broker {
         return servers.get().slaves();
     }
 
+    /** A list from before a log generation can name the former master, whose queues have other offsets. */
+    private List<Replica> readableSlaves() {
+        return listedGeneration == logGeneration() ? slaves() : List.of();
+    }
+
     /** Does not use a slave that failed until the name server lists it again. */
     void slaveFailed(long id) {
         servers.update(now -> now.withoutSlave(id));
@@ -166,7 +177,7 @@ public final class Broker {
     /** A slave to use while the master is down; null if there is none. */
     @Nullable
     Replica anySlave() {
-        List<Replica> slaves = slaves();
+        List<Replica> slaves = readableSlaves();
         return slaves.isEmpty() ? null : slaves.get(0);
     }
 
@@ -185,7 +196,7 @@ public final class Broker {
         if (answers()) {
             return master();
         }
-        Replica willing = replicas.willing(slaves());
+        Replica willing = replicas.willing(readableSlaves());
         return willing != null ? willing : hasMaster() ? master() : reachable();
     }
 
@@ -405,6 +416,10 @@ public final class Broker {
         if (before.mark() < 0 || !before.term().equals(commitLog.get().term())) {
             wasAway();
         }
+        if (stored.generation() == before.generation() + 1
+                && before.positionOf(stored.starts().get(0)) >= before.mark()) {
+            generationWithoutLoss = stored.generation();
+        }
         return before.mark() >= 0 && stored.generation() > before.generation();
     }
 
@@ -416,7 +431,13 @@ public final class Broker {
 
     /** The log of this master was checked. */
     void enter(MasterTerm term) {
+        checked = new Checked(term, address());
         commitLog.update(now -> now.inTerm(term, host.millis()));
+    }
+
+    /** Whether this gateway has met the master of the known term at another address. */
+    boolean hasMoved() {
+        return checked != null && checked.term.equals(logState().term()) && !checked.address.equals(address());
     }
 
     /** The master reported the end of its log, and has lost no messages of the present generation. */

@@ -83,6 +83,11 @@ public final class BrokerAdmin {
             }
 
             @Override
+            public boolean hasMoved() {
+                return broker.hasMoved();
+            }
+
+            @Override
             public @Nullable SocketAddress resolvedAddress() {
                 return connections.pulls.resolved(broker.address());
             }

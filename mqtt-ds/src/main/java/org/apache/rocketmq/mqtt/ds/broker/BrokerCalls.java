@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.broker;
 
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -171,7 +172,7 @@ public final class BrokerCalls {
                 holdMillis > 0 ? holdMillis + HELD_PULL_GRACE_MILLIS : AsyncRemotingClient.TIMEOUT_MILLIS);
     }
 
-    private static PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
+    private PullResponse pulled(QueueAddress queue, Replica server, long offset, RemotingCommand response) {
         PullResponse.Outcome outcome = switch (response.getCode()) {
             case ResponseCode.SUCCESS -> PullResponse.Outcome.FOUND;
             case ResponseCode.PULL_NOT_FOUND -> PullResponse.Outcome.NOTHING_NEW;
@@ -194,8 +195,22 @@ public final class BrokerCalls {
         }
         List<MessageExt> messages =
                 outcome == PullResponse.Outcome.FOUND ? messagesIn(response, queue.broker()) : List.of();
+        if (!server.isMaster() && !messages.isEmpty()) {
+            requireCopy(queue.broker(), server, messages.get(messages.size() - 1));
+        }
         return new PullResponse(
                 outcome, messages, header.getNextBeginOffset(), header.getMinOffset(), header.getMaxOffset());
+    }
+
+    /** A slave is promoted before the name server shows it. A new master's messages have no log position until it is checked. */
+    private void requireCopy(Broker broker, Replica slave, MessageExt message) {
+        SocketAddress address = connections.pulls.resolved(slave.address());
+        boolean mayBeOfNewMaster =
+                broker.hasController() || (address != null && address.equals(message.getStoreHost()));
+        if (mayBeOfNewMaster && broker.positionOf(message.getCommitLogOffset()) >= broker.mark()) {
+            throw new GatewayException(
+                    Category.RETRY, broker + ": slave " + slave.id() + " may have messages of a new master");
+        }
     }
 
     private static List<MessageExt> messagesIn(RemotingCommand response, Broker broker) {

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.rocketmq.mqtt.common.internal.Host;
+import org.apache.rocketmq.mqtt.common.model.StartPoint;
 import org.apache.rocketmq.mqtt.common.port.Meters;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
@@ -110,7 +111,7 @@ final class BrokerConnections {
 
     /** Completes with a response of the master once its log is checked. Fails with RETRY if that is not possible. */
     <T> CompletionStage<T> requireCheckedLog(Broker broker, CompletionStage<T> answer) {
-        return checkLog(broker, answer).thenApply(value -> {
+        return checkLog(broker, answer, false).thenApply(value -> {
             if (broker.isSuspect()) {
                 throw new GatewayException(Category.RETRY, broker + " does not say where its commit log ends");
             }
@@ -121,8 +122,10 @@ final class BrokerConnections {
     /**
      * Completes with a response of the master after trying to check its log, if that is necessary. Fails with RETRY if
      * another server has become the master since the request: the former one may still write a log of its own.
+     *
+     * @param confirmsRole whether a master with a controller is asked for its role even without a doubt
      */
-    <T> CompletionStage<T> checkLog(Broker broker, CompletionStage<T> answer) {
+    <T> CompletionStage<T> checkLog(Broker broker, CompletionStage<T> answer, boolean confirmsRole) {
         String master = broker.address();
         return answer.whenComplete((value, fault) -> {
                     if (!master.equals(broker.address())) {
@@ -134,7 +137,7 @@ final class BrokerConnections {
                         broker.wasAway();
                     }
                 })
-                .thenCompose(value -> checkIfInDoubt(broker).thenApply(checked -> value))
+                .thenCompose(value -> checkIfInDoubt(broker, confirmsRole).thenApply(checked -> value))
                 .thenApply(value -> {
                     if (!master.equals(broker.address())) {
                         throw new GatewayException(
@@ -148,12 +151,13 @@ final class BrokerConnections {
      * A controller can replace a master that is silent. When that server continues, it confirms and shows messages for
      * a moment, and then deletes them. So its answers count only if it is still the master afterwards, until its slaves have shown that they follow it.
      */
-    private CompletionStage<?> checkIfInDoubt(Broker broker) {
-        if (!broker.hasController() || !broker.doubts.mayBeReplaced()) {
+    private CompletionStage<?> checkIfInDoubt(Broker broker, boolean confirmsRole) {
+        if (!broker.hasController() || !(confirmsRole || broker.doubts.mayBeReplaced())) {
             return broker.isSuspect() ? askForLogEnd.apply(broker) : CompletableFuture.completedStage(null);
         }
+        long answeredNanos = host.nanos();
         return askForLogEnd.apply(broker).thenRun(() -> {
-            if (broker.mayHaveOtherLog()) {
+            if (broker.mayHaveOtherLog() || broker.logEndSince(answeredNanos) == StartPoint.UNKNOWN) {
                 throw new GatewayException(Category.RETRY, broker + ": the answer may be from a former master");
             }
         });
@@ -170,9 +174,12 @@ final class BrokerConnections {
             return requireCheckedLog(broker, callMaster(pulls, broker, code, header, timeoutMillis));
         }
         slaveReads.increment();
+        long generation = broker.logGeneration();
         return pulls.call(server.address(), code, header, null, timeoutMillis).whenComplete((response, fault) -> {
             if (fault != null) {
                 broker.slaveFailed(server.id());
+            } else if (broker.logGeneration() != generation) {
+                throw new GatewayException(Category.RETRY, broker + ": the answer of a slave is from a former log");
             }
         });
     }

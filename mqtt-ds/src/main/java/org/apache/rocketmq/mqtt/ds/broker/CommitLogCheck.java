@@ -44,6 +44,7 @@ final class CommitLogCheck {
     private final Broker broker;
     private final Supplier<CompletionStage<Void>> adopt;
     private final Executor owner;
+    private final boolean isOnlyGateway;
 
     // As they were before the first request:
     private final int absences;
@@ -57,7 +58,9 @@ final class CommitLogCheck {
             NameServerCalls nameServer,
             CommitLogStateStore store,
             Broker broker,
-            Supplier<CompletionStage<Void>> adopt) {
+            Supplier<CompletionStage<Void>> adopt,
+            boolean isOnlyGateway) {
+        this.isOnlyGateway = isOnlyGateway;
         this.adopt = adopt;
         this.owner = calls.connections.owner;
         this.calls = calls;
@@ -156,7 +159,10 @@ final class CommitLogCheck {
 
     private CompletionStage<Result> findChange(@Nullable Map<String, String> settings, Map<String, String> info) {
         long bootMillis = RuntimeInfo.bootMillis(info);
-        boolean isMarkComplete = broker.progress() != null || store.isLastMark(broker.name(), known.mark());
+        // After a failover, other gateways may have read further at the former master.
+        boolean othersMayBeAhead = !isOnlyGateway && (broker.hasController() || broker.hasMoved());
+        boolean isMarkComplete =
+                !othersMayBeAhead && (broker.progress() != null || store.isLastMark(broker.name(), known.mark()));
         MasterChange change = new MasterChange(
                 calls.admin().masterOf(broker),
                 nameServer,
@@ -242,11 +248,7 @@ final class CommitLogCheck {
         long start = next.starts().get(0);
         if (reachesMark(start)) {
             broker.generationWithoutLoss = next.generation();
-            LOG.info(
-                    "broker={} changed while no gateway ran: log generation {} starts at {}",
-                    broker,
-                    next.generation(),
-                    start);
+            LOG.info("broker={} has a new master: log generation {} starts at {}", broker, next.generation(), start);
         } else {
             LOG.warn(
                     "broker={} has lost part of its commit log: log generation {} starts at {} (expected: at {} or later)",

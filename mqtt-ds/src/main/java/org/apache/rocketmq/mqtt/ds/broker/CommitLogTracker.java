@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -21,10 +22,12 @@ import org.apache.rocketmq.mqtt.common.runtime.GatewayException;
 import org.apache.rocketmq.mqtt.common.runtime.GatewayException.Category;
 import org.apache.rocketmq.mqtt.common.runtime.Scheduler;
 import org.apache.rocketmq.mqtt.ds.broker.CommitLogCheck.Verdict;
+import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe;
 import org.apache.rocketmq.mqtt.ds.broker.health.PacedProbe.Outcome;
 import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.log.SharedRequest;
+import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
 import org.apache.rocketmq.mqtt.ds.broker.topology.NameServerCalls;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +53,7 @@ public final class CommitLogTracker {
     private final Map<Broker, Master> masters = new ConcurrentHashMap<>();
     private final Map<Broker, SharedRequest> adoptions = new HashMap<>(); // of the owner
     private final Executor owner;
+    private volatile BooleanSupplier hasOtherGateways = () -> false;
     private volatile boolean closed;
 
     /** A former master that hangs must not delay the requests to the new one. */
@@ -70,6 +74,11 @@ public final class CommitLogTracker {
         this.store = store;
         this.unavailable = calls.connections.unavailable;
         this.listener = listener;
+    }
+
+    /** Other gateways may have read beyond the marks of this one, so with them each failover starts a generation. */
+    public void shareWith(BooleanSupplier otherGateways) {
+        hasOtherGateways = otherGateways;
     }
 
     /**
@@ -108,7 +117,10 @@ public final class CommitLogTracker {
             if (broker.hasMaster() && isAsked.test(broker)) {
                 PacedProbe probe = probeOf(broker);
                 CompletionStage<Void> answer = probe.send(false);
-                if (broker.answers() && !probe.isLate()) {
+                // A new connection shows at once whether a broker that lost one has failed.
+                boolean mayAnswer = broker.answers()
+                        || Failure.NO_CONNECTION.equals(broker.outage.get().failure());
+                if (mayAnswer && !probe.isLate()) {
                     answers.add(answer);
                 }
             }
@@ -185,7 +197,8 @@ public final class CommitLogTracker {
     private CompletionStage<Outcome> ask(Broker broker, boolean withProgress) {
         boolean isFirst = broker.progress() == null;
         int connectionsEnded = broker.interruptedSends().connectionsEnded();
-        return new CommitLogCheck(calls, nameServer, store, broker, () -> read(List.of(broker)))
+        return new CommitLogCheck(
+                        calls, nameServer, store, broker, () -> read(List.of(broker)), !hasOtherGateways.getAsBoolean())
                 .run(withProgress)
                 .thenApply(verdict -> {
                     unavailable.answered(broker);
@@ -222,7 +235,8 @@ public final class CommitLogTracker {
         }
         broker.wasAway();
         broker.rebuildsQueues = false; // it may be down instead; sends wait for the next check all the same
-        return Outcome.UNANSWERED;
+        boolean wasCutOff = AsyncRemotingClient.isDisconnected(fault) && !AsyncRemotingClient.wasNotSent(fault);
+        return wasCutOff ? Outcome.REFUSED : Outcome.UNANSWERED;
     }
 
     /** Reads a log generation that this node does not know from the metadata. Takes a limited time; never fails. */

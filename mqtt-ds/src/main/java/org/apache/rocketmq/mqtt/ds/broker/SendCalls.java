@@ -18,6 +18,7 @@ import org.apache.rocketmq.mqtt.common.runtime.LogThrottle;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.Again;
 import org.apache.rocketmq.mqtt.ds.broker.SendResult.IsStored;
 import org.apache.rocketmq.mqtt.ds.broker.health.Failure;
+import org.apache.rocketmq.mqtt.ds.broker.log.LogEndRequest;
 import org.apache.rocketmq.mqtt.ds.broker.queue.IndexLag;
 import org.apache.rocketmq.mqtt.ds.broker.queue.OwnOffsets;
 import org.apache.rocketmq.mqtt.ds.broker.remoting.AsyncRemotingClient;
@@ -183,7 +184,9 @@ public final class SendCalls {
                         connections.unavailable.failed(broker, fault);
                     }
                 });
-        return connections.checkLog(broker, answer);
+        // A master that becomes a slave confirms the sends that wait for its slaves, and then deletes them.
+        boolean confirmsRole = monitor.needsSlave() && broker.logEndRequest == LogEndRequest.REPLICATION_STATUS;
+        return connections.checkLog(broker, answer, confirmsRole);
     }
 
     private static SendResult resultOf(Broker broker, RemotingCommand response) {

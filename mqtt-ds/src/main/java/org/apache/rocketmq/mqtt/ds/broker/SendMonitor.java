@@ -24,6 +24,10 @@ final class SendMonitor {
         needsSlave = true;
     }
 
+    boolean needsSlave() {
+        return needsSlave;
+    }
+
     /** Why a response speaks against its broker; null if it does not. */
     @Nullable
     Failure failureOf(SendResult result, @Nullable String remark) {

@@ -235,6 +235,15 @@ final class ClusterTest {
     }
 
     @Test
+    void aSubscriptionAsksABrokerThatHasOnlyLostItsConnection() throws Exception {
+        done(cluster.start(60_000));
+        Brokers.leaveOut(Objects.requireNonNull(cluster.broker("broker-a")));
+        known.endsAt(900);
+
+        assertThat(done(cluster.commitLogs().refreshAll()).at("broker-a")).isEqualTo(900);
+    }
+
+    @Test
     void doesNotKnowThePresentEndOfASilentLog() throws Exception {
         done(cluster.start(60_000));
         known.endsAt(900);

@@ -295,6 +295,69 @@ final class MasterChangeTest {
         assertThat(withoutDoubts(gateway).doubts.mayBeReplaced()).isFalse();
     }
 
+    /** If only the second gateway started a generation, the first would deliver the new master's messages again. */
+    @Test
+    void theFirstOfSeveralGatewaysStartsAGenerationAlthoughItMissesNothing() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster one = gateway();
+        Cluster other = gateway();
+        one.commitLogs().shareWith(() -> true);
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, MARK);
+
+        assertNewFrom(MARK, checked(one));
+        broker(other).sawMessageAt(MARK + 500);
+        assertNewFrom(MARK, checked(other));
+    }
+
+    @Test
+    void tellsMastersWithTheSameBootTimeApart() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster gateway = gateway();
+        server.reports(runtimeInfo(END, 1, RUNNING, END), CONTROLLER);
+        epochs(0, 7_000);
+
+        broker(gateway).moveTo(server.address().replace("127.0.0.1", "localhost"));
+
+        assertNewFrom(7_000, checked(gateway));
+    }
+
+    @Test
+    void readsNoMessageThatASlaveHasStoredItself() throws Exception {
+        firstMaster("");
+        Cluster gateway = gateway();
+        broker(gateway).listed(Map.of(1L, server.address()), false);
+        byte[] own = message(BOOT, MARK, Integer.parseInt(server.address().replaceFirst(".*:", "")));
+        server.answers(RequestCode.PULL_MESSAGE, request -> {
+            RemotingCommand response = ScriptedServer.withFields(
+                    ResponseCode.SUCCESS,
+                    Map.of("suggestWhichBrokerId", "0", "nextBeginOffset", "1", "minOffset", "0", "maxOffset", "1"));
+            response.setBody(own);
+            return response;
+        });
+
+        assertThat(gateway.calls().pullLatest(new QueueAddress(broker(gateway), "t", 0), 0, 1, 0))
+                .failsWithin(20, SECONDS)
+                .withThrowableThat()
+                .withMessageContaining("messages of a new master");
+    }
+
+    @Test
+    void readsNoSlaveThatWasListedBeforeTheGeneration() throws Exception {
+        firstMaster(CONTROLLER);
+        Cluster one = gateway();
+        Cluster other = gateway();
+        broker(other).listed(Map.of(1L, server.address()), false);
+        assertThat(broker(other).forPulls().isMaster()).isFalse();
+        newMaster(CONTROLLER, RUNNING, END);
+        epochs(0, 7_000);
+        checked(one);
+
+        done(other.commitLogs().adopt(broker(other)));
+
+        assertThat(broker(other).forPulls().isMaster()).isTrue();
+    }
+
     private static void assertNewFrom(long offset, Broker broker) {
         assertThat(broker.positionOf(offset - 1)).isEqualTo(offset - 1);
         assertThat(broker.positionOf(offset)).isEqualTo(CommitLogState.combine(1, offset));

@@ -42,6 +42,7 @@ import org.apache.rocketmq.mqtt.ds.broker.Cluster;
 import org.apache.rocketmq.mqtt.ds.broker.PullFilter;
 import org.apache.rocketmq.mqtt.ds.broker.QueueAddress;
 import org.apache.rocketmq.mqtt.ds.broker.ScriptedServer;
+import org.apache.rocketmq.mqtt.ds.broker.SendCalls;
 import org.apache.rocketmq.mqtt.ds.bucket.Buckets;
 import org.apache.rocketmq.mqtt.ds.directory.ParentTopics;
 import org.apache.rocketmq.mqtt.ds.directory.QueueDirectory;
@@ -103,6 +104,17 @@ final class FailoverTest {
         done(store.append(message(0, Qos.AT_LEAST_ONCE)));
 
         assertThat(second.stored).hasSize(1);
+    }
+
+    @Test
+    void asksForTheRoleAfterEachSendIfMessagesHaveToReachASlave() throws Exception {
+        startWithController();
+        cluster.calls().sends().tryBrokersIn(broker -> null, 3_000, true);
+        first.beforeAnswer = this::becomeSlave;
+
+        SendCalls.Content content = new SendCalls.Content(Map.of("a", "b"), Payload.ofUtf8("x"));
+        assertThatThrownBy(() -> done(cluster.calls().sends().send(new QueueAddress(broker(), "a", 0), content, 3_000)))
+                .hasMessageContaining("former master");
     }
 
     @Test
@@ -222,6 +234,9 @@ final class FailoverTest {
         first.mayAnswer = new CompletableFuture<>();
         List<CompletableFuture<Void>> all = new ArrayList<>();
         all.add(store.append(message(0, Qos.AT_LEAST_ONCE)).toCompletableFuture());
+        await().pollDelay(Duration.ZERO)
+                .atMost(20, SECONDS)
+                .until(() -> first.server.asked().contains(RequestCode.SEND_MESSAGE_V2));
         for (Qos qos : levels) {
             all.add(store.append(message(all.size(), qos)).toCompletableFuture());
         }
@@ -240,7 +255,7 @@ final class FailoverTest {
         return cluster.calls().pull(new QueueAddress(broker(), "a", 0), PullFilter.ALL, 0, 1, 5_000);
     }
 
-    private LmqMessageStore startAfterSilenceOfTheMaster() throws Exception {
+    private LmqMessageStore startWithController() throws Exception {
         first.server
                 .reports(
                         Map.of("commitLogMaxOffset", "5000", "bootTimestamp", "1", "brokerVersionDesc", "V5_5_0"),
@@ -250,7 +265,11 @@ final class FailoverTest {
                         request -> ScriptedServer.code(ResponseCode.TOPIC_NOT_EXIST, "none"))
                 .isFirstMaster()
                 .replicates(START + 100, START + 100);
-        LmqMessageStore store = start(new TestSettings(names.address()));
+        return start(new TestSettings(names.address()));
+    }
+
+    private LmqMessageStore startAfterSilenceOfTheMaster() throws Exception {
+        LmqMessageStore store = startWithController();
         Brokers.wasSilent(broker());
         done(cluster.commitLogs().refreshMark(broker()));
         return store;

@@ -20,7 +20,9 @@ final class Status {
 
     Status(BrokerProcess broker) {
         this.broker = broker;
-        this.bootMillis = broker.server.machine.millis();
+        // Real servers do not all start in the same millisecond.
+        this.bootMillis = broker.server.machine.millis()
+                - Byte.toUnsignedInt(broker.server.machine.ip().getAddress()[3]) % 10;
     }
 
     void stored(StoredMessage message) {

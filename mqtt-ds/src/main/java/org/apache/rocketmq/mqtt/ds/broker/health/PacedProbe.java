@@ -35,7 +35,7 @@ public final class PacedProbe {
         ANSWERED,
         /** The answer was of no use, and the request is repeated at once. */
         OUTDATED,
-        /** The server answered with an error. The request is repeated while callers wait. */
+        /** The server answered with an error, or closed the connection. The request is repeated while callers wait. */
         REFUSED,
         UNANSWERED
     }
@@ -60,6 +60,7 @@ public final class PacedProbe {
     private static final class Callers {
         final List<CompletableFuture<Void>> all = new ArrayList<>();
         boolean needProgress;
+        boolean haveWaited;
         boolean gaveUp;
         boolean areReleased;
 
@@ -110,6 +111,7 @@ public final class PacedProbe {
             if (callers.areReleased) {
                 return;
             }
+            callers.haveWaited = true;
             if (period >= (isRefused ? PERIODS_OF_REFUSALS : PERIODS_UNTIL_STUCK)) {
                 giveUp(callers);
             } else if (isRefused) {
@@ -161,6 +163,8 @@ public final class PacedProbe {
         isRefused = outcome == Outcome.REFUSED;
         if (outcome == Outcome.ANSWERED) {
             isLate = false;
+        } else if (outcome == Outcome.UNANSWERED && served.stream().anyMatch(each -> each.haveWaited)) {
+            isLate = true;
         }
         if (isRefused || outcome == Outcome.OUTDATED) {
             served.stream().filter(each -> !each.gaveUp).forEach(waiting::add);

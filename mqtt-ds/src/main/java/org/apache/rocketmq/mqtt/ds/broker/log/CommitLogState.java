@@ -125,6 +125,9 @@ public record CommitLogState(
         if (generation != stored.generation) {
             return generation > stored.generation;
         }
+        if (term.epoch() > 0 && term.epoch() < stored.term.epoch()) {
+            return false; // a replaced master can go on writing
+        }
         return mark == stored.mark
                 ? !term.equals(stored.term) && markedMillis > stored.markedMillis
                 : mark > stored.mark;

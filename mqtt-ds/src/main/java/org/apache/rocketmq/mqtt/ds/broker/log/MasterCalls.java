@@ -16,6 +16,9 @@ public interface MasterCalls {
 
     String address();
 
+    /** Whether the master that reported the mark had another address. Two servers can have the same boot time. */
+    boolean hasMoved();
+
     /** Null without a connection. */
     @Nullable
     SocketAddress resolvedAddress();

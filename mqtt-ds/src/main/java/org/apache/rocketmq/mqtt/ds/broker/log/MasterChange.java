@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * may differ. The end of the log does not show that: other producers may have written beyond the mark. See ADR 003.
  *
  * @param known the state before the master was asked
- * @param isMarkComplete false if sessions may have read beyond the mark, because a gateway crashed before it stored it
+ * @param isMarkComplete false if sessions may have read beyond the mark: on another gateway, or before a crash
  * @param nowMillis when the runtime info had arrived, by the gateway's clock
  */
 public record MasterChange(
@@ -50,11 +50,14 @@ public record MasterChange(
                     .map(EpochEntry::getStartOffset)
                     .toList();
             // A process that was a slave in between also has the epoch of the other master.
-            boolean wasElectedAgain = starts.size() == 1 && term.bootMillis() == before.bootMillis();
+            boolean wasElectedAgain =
+                    starts.size() == 1 && !broker.hasMoved() && term.bootMillis() == before.bootMillis();
             return CompletableFuture.completedStage(
                     wasElectedAgain ? OptionalLong.empty() : ifCut(Collections.min(starts)));
         }
-        if (!before.isKnown() || term.bootMillis() == before.bootMillis()) {
+        if (!before.isKnown()
+                || (term.bootMillis() == before.bootMillis()
+                        && (term.epoch() == 0 || term.epoch() >= before.epoch()))) {
             return CompletableFuture.completedStage(OptionalLong.empty());
         }
         boolean usesDLedger = isOn(settings, "enableDLegerCommitLog");
