@@ -49,8 +49,9 @@ record LossCheck(History history, Excuses excuses, Verdict verdict) {
         if (message.origin == Message.Origin.WILL) {
             return Math.min(message.attempts.get(0).connection().heard, message.firstStored()) > subscription.granted;
         }
-        boolean pipelined =
-                message.isSentOnlyOn(subscription.connection) && subscription.granted < subscription.connection.ended;
+        boolean pipelined = subscription.session.client.isMqtt()
+                && message.isSentOnlyOn(subscription.connection)
+                && subscription.granted < subscription.connection.ended;
         return subscription.type == Subscription.Type.REPLAY
                 || message.sent > (pipelined ? subscription.requested : subscription.granted);
     }
