@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -327,7 +328,7 @@ public final class DataServer implements AutoCloseable {
                             .toList()),
                     START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
-            host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
+            host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT); buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(
                     backend.prepare().thenCompose(listed -> cluster.openTopics().refresh()), START_TIMEOUT);

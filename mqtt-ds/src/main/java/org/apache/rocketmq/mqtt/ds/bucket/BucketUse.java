@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
+import java.util.function.BooleanSupplier;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +52,7 @@ public final class BucketUse implements AutoCloseable {
     private volatile long unusedUntilNanos;
     private volatile boolean isTimed = true;
     private volatile boolean hasWaited;
+private volatile BooleanSupplier isNeeded = () -> false;
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
@@ -76,7 +78,10 @@ public final class BucketUse implements AutoCloseable {
         polling = scheduler.every(POLL_MILLIS, this::poll);
     }
 
-    /** Whether it is certain that no gateway has written to a bucket until now. */
+    /** Begins without a message, so that the first one waits neither for other gateways nor for the metadata. */
+public void beginWhen(BooleanSupplier isRoomScarce) { isNeeded = isRoomScarce; poll(); }
+
+/** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
         return (readers == null || readers.isListed())
                 && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0)
@@ -97,7 +102,8 @@ public final class BucketUse implements AutoCloseable {
         if (mayWrite || isAsking.getAndSet(true)) {
             return;
         }
-        long asked = nanoClock.getAsLong();
+        if (isNeeded.getAsBoolean()) { begin(); }
+long asked = nanoClock.getAsLong();
         boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
         CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
         loading.thenCompose(loaded ->

@@ -24,7 +24,7 @@ final class BucketUseTest {
         runs.run = 1;
         reader.poll();
         sender.poll();
-        sender.begin();
+        sender.beginWhen(() -> true);
         timers.run();
         assertThat(reader.isUnused()).isTrue();
         assertThat(sender.mayWrite()).isFalse();
