@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds;
 
-import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -75,6 +74,7 @@ import org.apache.rocketmq.mqtt.ds.inspect.QueueInspector;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerProblem;
 import org.apache.rocketmq.mqtt.ds.internal.BrokerState;
 import org.apache.rocketmq.mqtt.ds.internal.EventLoops;
+import org.apache.rocketmq.mqtt.ds.internal.LightQueueRoom;
 import org.apache.rocketmq.mqtt.ds.internal.Network;
 import org.apache.rocketmq.mqtt.ds.peer.ArrivalExchange;
 import org.apache.rocketmq.mqtt.ds.peer.NoticeQueueReaders;
@@ -328,7 +328,8 @@ public final class DataServer implements AutoCloseable {
                             .toList()),
                     START_TIMEOUT);
             startProblem = "the metadata does not return the number of light queues";
-            host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT); buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
+            host.await(cluster.watchLightQueues(routes, settings.dispatchTopic()), START_TIMEOUT);
+            buckets.beginWhen(() -> cluster.lightQueueRoom() != LightQueueRoom.AMPLE);
             startProblem = "the metadata does not return the positions up to which backend messages were read";
             host.await(
                     backend.prepare().thenCompose(listed -> cluster.openTopics().refresh()), START_TIMEOUT);

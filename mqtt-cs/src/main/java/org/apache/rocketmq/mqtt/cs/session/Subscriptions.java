@@ -265,11 +265,29 @@ final class Subscriptions {
             findStartPointsBeforeRoutes(unrouted);
         }
         // The start point is ignored, because these subscriptions keep their positions.
-        changed.forEach((subscription, requests) -> store(
-                subscription,
-                StartPoint.EARLIEST,
-                () -> requests.forEach(
-                        request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS))));
+        changed.forEach((subscription, requests) ->
+                store(subscription, StartPoint.EARLIEST, () -> grantAgain(subscription, requests)));
+    }
+
+    /** A subscription can be stored before all nodes know it, so a repeated SUBSCRIBE may get its first SUBACK. */
+    private void grantAgain(SubscriptionState subscription, List<Request> requests) {
+        if (subscription.delivery == null || subscription.routed || subscription.ended) {
+            requests.forEach(request -> decide(request, subscription.withdrawn ? UNSPECIFIED_ERROR : SUCCESS));
+            return;
+        }
+        subscription.waiting.addAll(requests);
+        if (!subscription.startsBeforeRoute) {
+            grantWithRoute(subscription);
+        }
+    }
+
+    /** Does not wait for {@link #addMissingRoute}, whose turn can come late in a large session. */
+    private void grantWithRoute(SubscriptionState resumed) {
+        resumed.step = NO_ROUTE;
+        connection.call(
+                () -> routes.add(resumed.filter).thenRun(() -> routes.remove(resumed.filter)),
+                added -> decideAll(resumed, SUCCESS),
+                fault -> failed(resumed, fault, () -> grantWithRoute(resumed)));
     }
 
     /**

@@ -77,6 +77,23 @@ final class PacketOrderTest {
     }
 
     @Test
+    void aRepeatedSubscribeOfAResumedSessionWaitsForItsRoute() {
+        TestClient device = gateway.connect(device(PERSISTENT));
+        device.subscribe("a", 1);
+        device.drop();
+        fakes.routeAdds.shut();
+        TestClient back = gateway.open();
+        back.send(device(PERSISTENT));
+        back.ignore();
+
+        back.send(subscribe(1, "a", 1));
+        assertThat(back.received()).isEmpty();
+
+        open(fakes.routeAdds);
+        assertThat(back.received()).containsExactly("SUBACK 1 [1]");
+    }
+
+    @Test
     void aPublishBehindASubscribeReachesTheSubscription() {
         fakes.routeAdds.shut();
         client.send(subscribe(1, "a", 0), publish("a", "own"));

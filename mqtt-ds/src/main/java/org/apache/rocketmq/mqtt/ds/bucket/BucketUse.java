@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.ds.bucket;
 
-import java.util.function.BooleanSupplier;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.rocketmq.mqtt.common.internal.RouteCopy;
@@ -52,7 +52,7 @@ public final class BucketUse implements AutoCloseable {
     private volatile long unusedUntilNanos;
     private volatile boolean isTimed = true;
     private volatile boolean hasWaited;
-private volatile BooleanSupplier isNeeded = () -> false;
+    private volatile BooleanSupplier isNeeded = () -> false;
     private volatile boolean hasBegun;
     private volatile boolean mayWrite;
     private volatile @Nullable RepeatingTask polling;
@@ -79,9 +79,12 @@ private volatile BooleanSupplier isNeeded = () -> false;
     }
 
     /** Begins without a message, so that the first one waits neither for other gateways nor for the metadata. */
-public void beginWhen(BooleanSupplier isRoomScarce) { isNeeded = isRoomScarce; poll(); }
+    public void beginWhen(BooleanSupplier isRoomScarce) {
+        isNeeded = isRoomScarce;
+        poll();
+    }
 
-/** Whether it is certain that no gateway has written to a bucket until now. */
+    /** Whether it is certain that no gateway has written to a bucket until now. */
     public boolean isUnused() {
         return (readers == null || readers.isListed())
                 && (!isTimed || unusedUntilNanos - nanoClock.getAsLong() > 0)
@@ -102,8 +105,10 @@ public void beginWhen(BooleanSupplier isRoomScarce) { isNeeded = isRoomScarce; p
         if (mayWrite || isAsking.getAndSet(true)) {
             return;
         }
-        if (isNeeded.getAsBoolean()) { begin(); }
-long asked = nanoClock.getAsLong();
+        if (isNeeded.getAsBoolean()) {
+            begin();
+        }
+        long asked = nanoClock.getAsLong();
         boolean needsTime = readers == null || !allSupport.test(Feature.FLEETS);
         CompletionStage<Map<String, Long>> loading = Stages.start(() -> bookmarks.load(BOOKMARK), Runnable::run);
         loading.thenCompose(loaded ->
