@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.common.port;
 
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.rocketmq.mqtt.common.model.Payload;
@@ -30,6 +31,11 @@ public interface Peers {
     /** Whether the host of a node has refused the last connection, so that its process has ended. Not for plug-ins. */
     default boolean hasStopped(String node) {
         return false;
+    }
+
+    /** The nodes that have lost their lease and are still connected. Only a takeover reaches them. Not for plug-ins. */
+    default List<String> withoutLease() {
+        return List.of();
     }
 
     /** The kinds of requests. The number is part of the protocol between nodes. */

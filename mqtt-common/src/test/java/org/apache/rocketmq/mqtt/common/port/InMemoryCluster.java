@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class InMemoryCluster {
 
     private final Map<String, Member> members = new TreeMap<>();
+    private final Map<String, Member> withoutLease = new TreeMap<>();
     private final Set<Set<String>> cuts = new HashSet<>();
     private final Map<String, Member> holders = new HashMap<>();
     private final Set<String> moving = new HashSet<>();
@@ -54,6 +55,14 @@ public final class InMemoryCluster {
         members.remove(name);
         holders.values().removeIf(holder -> holder.self().equals(name));
         changed();
+    }
+
+    /** Ends the lease of a node that keeps running. */
+    public synchronized void endLease(String name) {
+        Member member = Objects.requireNonNull(members.get(name));
+        member.leaseIsSure(false);
+        withoutLease.put(name, member);
+        kill(name);
     }
 
     /** Breaks the connection between two nodes. */
@@ -199,6 +208,9 @@ public final class InMemoryCluster {
             synchronized (InMemoryCluster.this) {
                 Member other = members.get(to);
                 handler = other == null || !isLinked(to) ? null : other.handlers.get(service);
+                if (service == Service.TAKEOVER && withoutLease.containsKey(to)) {
+                    handler = withoutLease.get(to).handlers.get(service);
+                }
             }
             if (handler == null) {
                 return CompletableFuture.failedStage(
@@ -239,6 +251,13 @@ public final class InMemoryCluster {
         public void onLink(Consumer<String> linked) {
             synchronized (InMemoryCluster.this) {
                 links.add(linked);
+            }
+        }
+
+        @Override
+        public List<String> withoutLease() {
+            synchronized (InMemoryCluster.this) {
+                return List.copyOf(withoutLease.keySet());
             }
         }
 

@@ -223,6 +223,10 @@ final class PeerClientHandler extends PeerHandler {
     @Override
     void end() {
         link.disconnected(this);
+        failCalls();
+    }
+
+    void failCalls() {
         calls.putAll(untimedCalls);
         untimedCalls.clear();
         List<Call> lost = List.copyOf(calls.values());

@@ -57,6 +57,9 @@ public final class PeerConnections implements Peers, AutoCloseable {
     /** By name of the gateway. Changed by the event loop only. */
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
 
+    /** The same for gateways without a lease, which may still serve their clients. */
+    private final Map<String, PeerLink> retired = new ConcurrentHashMap<>();
+
     private final ScheduledExecutorService resolver;
     private final @Nullable PeerTls tls;
     private @Nullable Bound bound;
@@ -138,14 +141,23 @@ public final class PeerConnections implements Peers, AutoCloseable {
                 }
             }
         }
-        links.values().removeIf(link -> {
-            // a gateway that has refused may have started again
-            boolean isOutdated = link.isRefused || !link.address.equals(wanted.get(link.name));
-            if (isOutdated) {
+        for (PeerLink link : List.copyOf(retired.values())) {
+            if (!link.isConnected() || wanted.containsKey(link.name)) {
+                retired.remove(link.name);
                 link.close();
             }
-            return isOutdated;
-        });
+        }
+        for (PeerLink link : List.copyOf(links.values())) {
+            if (link.isConnected()
+                    && living.stream().noneMatch(node -> node.name().equals(link.name))) {
+                retired.put(link.name, link);
+                links.remove(link.name);
+                link.retire();
+            } else if (link.isRefused || !link.address.equals(wanted.get(link.name))) { // it may have started again
+                links.remove(link.name);
+                link.close();
+            }
+        }
         wanted.forEach((name, address) -> links.computeIfAbsent(name, added -> open(current, name, address)));
     }
 
@@ -179,6 +191,9 @@ public final class PeerConnections implements Peers, AutoCloseable {
     public CompletionStage<Payload> ask(String node, Service service, Payload request) {
         meters.requests.increment();
         PeerLink link = links.get(node);
+        if (link == null && service == Service.TAKEOVER) {
+            link = retired.get(node);
+        }
         return link == null ? PeerLink.unreachable(node, meters) : link.ask(service, request);
     }
 
@@ -204,6 +219,16 @@ public final class PeerConnections implements Peers, AutoCloseable {
         return link != null && link.isRefused;
     }
 
+    @Override
+    public List<String> withoutLease() {
+        return retired.isEmpty()
+                ? List.of()
+                : retired.values().stream()
+                        .filter(PeerLink::isConnected)
+                        .map(link -> link.name)
+                        .toList();
+    }
+
     /** Closes all connections; pending requests fail. Does nothing if they are closed already. */
     @Override
     public void close() {
@@ -215,6 +240,7 @@ public final class PeerConnections implements Peers, AutoCloseable {
         host.join(Blocking.endOf(current.context.loop().submit(() -> {
             links.values().forEach(PeerLink::close);
             links.clear();
+            retired.values().forEach(PeerLink::close);
             current.incoming.closeAll();
         })));
         Blocking.shutDown(host, current.context.loop().parent());

@@ -144,6 +144,15 @@ final class PeerLink {
         pauseMillis = Math.min(pauseMillis * 2, MAX_PAUSE_MILLIS);
     }
 
+    /** The gateway has lost its lease. Pending requests fail, and the present connection is the last one. */
+    void retire() {
+        closed = true;
+        PeerClientHandler current = connection;
+        if (current != null) {
+            current.failCalls();
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored")
     void close() {
         closed = true;

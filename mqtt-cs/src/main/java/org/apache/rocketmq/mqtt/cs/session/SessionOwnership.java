@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -219,7 +220,7 @@ public final class SessionOwnership {
         asking = answered;
         PortCall.call(
                 owner,
-                request,
+                moved == null ? () -> afterRelease(request) : request,
                 answer -> {
                     asking = null;
                     try {
@@ -239,6 +240,15 @@ public final class SessionOwnership {
                     answered.complete(null);
                     failed(fault, onFailure);
                 });
+    }
+
+    /** The claim of a connection that has ended meanwhile could close the client's next one. */
+    private CompletionStage<Answer> afterRelease(Supplier<CompletionStage<Answer>> request) {
+        return node.takeovers()
+                .afterRelease(
+                        client,
+                        loop,
+                        () -> ended ? CompletableFuture.failedStage(new CancellationException()) : request.get());
     }
 
     private void claimed(
@@ -435,7 +445,7 @@ public final class SessionOwnership {
         unwritten.closed(held, endsSession ? List.of(SESSION_ENDS) : progress);
         node.registry().remove(registered);
         if (reason.isClaimLost()) {
-            // After the end of a lease, the client's next gateway does not know that it could ask this one.
+            // After the end of a lease, the client's next gateway may not reach this one.
             boolean mayLackLease = reason == DisconnectReason.LEASE_LOST
                     || !node.ports().nodes().isLeaseSure();
             if (mayLackLease && !progress.isEmpty()) {

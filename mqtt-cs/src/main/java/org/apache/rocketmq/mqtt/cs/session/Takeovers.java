@@ -4,14 +4,18 @@ package org.apache.rocketmq.mqtt.cs.session;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.rocketmq.mqtt.common.internal.Backoff;
 import org.apache.rocketmq.mqtt.common.internal.ClaimBarrier;
+import org.apache.rocketmq.mqtt.common.internal.Host;
 import org.apache.rocketmq.mqtt.common.internal.Retry;
+import org.apache.rocketmq.mqtt.common.internal.Stages;
 import org.apache.rocketmq.mqtt.common.model.ClientId;
 import org.apache.rocketmq.mqtt.common.model.Payload;
 import org.apache.rocketmq.mqtt.common.model.SessionChange;
@@ -23,6 +27,7 @@ import org.apache.rocketmq.mqtt.common.port.Nodes.Node;
 import org.apache.rocketmq.mqtt.common.port.Peers;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.RouteTable.RouteListener;
+import org.apache.rocketmq.mqtt.common.port.SessionStore;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claimed;
 import org.apache.rocketmq.mqtt.cs.PortCall;
@@ -53,9 +58,17 @@ public final class Takeovers implements RouteListener {
 
     private static final long MAX_KEPT_BYTES = 32 << 20;
 
+    /** In place of an epoch: the lease of the called node has ended. Earlier releases find no claim before it. */
+    private static final long LEASE_ENDED = -1;
+
+    /** A node without a lease has no rights, so a client need not wait longer for its changes. */
+    private static final Duration LONGEST_WAIT_WITHOUT_LEASE = Duration.ofSeconds(3);
+
     private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
     final UnwrittenChanges unwritten;
+    private final Host host;
+    private final SessionStore sessions;
     private final Peers peers;
     private final Nodes nodes;
     private final ConnectionRegistry registry;
@@ -67,7 +80,9 @@ public final class Takeovers implements RouteListener {
     private final Counter changesLost;
     private final AtomicInteger pending = new AtomicInteger();
 
-    Takeovers(Ports ports, ConnectionRegistry registry, WillPublisher wills) {
+    Takeovers(Host host, Ports ports, ConnectionRegistry registry, WillPublisher wills) {
+        this.host = host;
+        this.sessions = ports.sessions();
         this.peers = ports.peers();
         this.nodes = ports.nodes();
         this.registry = registry;
@@ -84,7 +99,9 @@ public final class Takeovers implements RouteListener {
         peers.serve(Service.TAKEOVER, (node, request) -> answer(decode(request), node));
     }
 
-    private CompletionStage<Payload> answer(Claim claim, String node) {
+    private CompletionStage<Payload> answer(Claim asked, String node) {
+        boolean endsAll = asked.epoch() == LEASE_ENDED && !nodes.isLeaseSure(); // it may have a new lease
+        Claim claim = endsAll ? new Claim(asked.client(), Long.MAX_VALUE) : asked;
         return registry.disconnectOlder(claim, node).thenCombine(unwritten.before(claim), (closed, last) -> {
             long disconnected = wills.discardedEpoch(claim.client());
             Payload answer = new LastChanges(last.epoch(), last.changes(), disconnected).encode();
@@ -118,6 +135,34 @@ public final class Takeovers implements RouteListener {
         ByteBuffer in = ByteBuffer.wrap(request.bytes());
         long epoch = in.getLong();
         return new Claim(new ClientId(StandardCharsets.UTF_8.decode(in).toString()), epoch);
+    }
+
+    /**
+     * Requests a claim. The metadata does not name a previous node that has lost its lease, so each such node closes the
+     * client's connection first, and this node writes its last changes for it.
+     *
+     * @param claim is called on the event loop
+     */
+    <T> CompletionStage<T> afterRelease(ClientId client, EventExecutor loop, Supplier<CompletionStage<T>> claim) {
+        List<String> cutOff = peers.withoutLease();
+        return cutOff.isEmpty()
+                ? claim.get()
+                : Stages.all(cutOff.stream()
+                                .map(node -> releaseFor(node, client))
+                                .toList())
+                        .thenComposeAsync(released -> claim.get(), loop);
+    }
+
+    /** The store ignores the changes unless their claim is the latest. */
+    private CompletionStage<Void> releaseFor(String node, ClientId client) {
+        CompletableFuture<LastChanges> done = new CompletableFuture<>();
+        CompletionStage<Payload> unused = host.within(
+                        LONGEST_WAIT_WITHOUT_LEASE,
+                        peers.ask(node, Service.TAKEOVER, encode(new Claim(client, LEASE_ENDED))))
+                .whenComplete((answer, fault) -> complete(done, answer));
+        return done.thenCompose(last -> last.changes().isEmpty()
+                ? CompletableFuture.completedStage(null)
+                : sessions.release(new Claim(client, last.epoch()), last.changes()));
     }
 
     /**

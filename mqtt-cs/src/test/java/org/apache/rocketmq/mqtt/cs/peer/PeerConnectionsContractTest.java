@@ -41,8 +41,8 @@ class PeerConnectionsContractTest extends PeersContract {
 
     @Override
     protected void cut(String one, String other) {
-        view(one).remove(other);
-        view(other).remove(one);
+        view(one).add(other, "", 1);
+        view(other).add(one, "", 1);
         await().until(() -> !node(one).isLinked(other) && !node(other).isLinked(one));
     }
 

@@ -369,4 +369,26 @@ class PeerConnectionsTest {
 
         await().until(() -> one.hasStopped("two"));
     }
+
+    @Test
+    void onlyTakeoversReachAGatewayWithoutALease() {
+        PeerConnections one = node(SECRET, meters);
+        PeerConnections two = node(SECRET, meters2);
+        two.serve(Service.GROUPS, (caller, request) -> new CompletableFuture<>());
+        connect(one, two);
+        CompletionStage<Payload> pending = one.ask("two", Service.GROUPS, HELLO);
+
+        view.remove("two");
+
+        assertFails(pending, Category.RETRY, "connection lost");
+        assertThat(one.withoutLease()).containsExactly("two");
+        assertFails(one.ask("two", Service.GROUPS, HELLO), Category.RETRY, "cannot be reached");
+        assertThat(one.ask("two", Service.TAKEOVER, HELLO)
+                        .toCompletableFuture()
+                        .join()
+                        .utf8())
+                .isEqualTo(HELLO.utf8());
+        two.close();
+        await().until(() -> one.withoutLease().isEmpty());
+    }
 }

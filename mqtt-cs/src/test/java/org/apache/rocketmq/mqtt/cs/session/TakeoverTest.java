@@ -22,6 +22,7 @@ import org.apache.rocketmq.mqtt.common.port.InMemoryCluster;
 import org.apache.rocketmq.mqtt.common.port.Peers.Service;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.Claim;
 import org.apache.rocketmq.mqtt.common.port.SessionStore.ClaimRequest;
+import org.apache.rocketmq.mqtt.cs.Bytes;
 import org.apache.rocketmq.mqtt.cs.ConnectSettings;
 import org.apache.rocketmq.mqtt.cs.FakePorts;
 import org.apache.rocketmq.mqtt.cs.TestClient;
@@ -454,5 +455,37 @@ final class TakeoverTest {
         assertThat(client.received()).isEmpty();
         assertThat(client.isOpen()).isFalse();
         assertThat(here.connect("c").isOpen()).isTrue();
+    }
+
+    @Test
+    void takesTheConnectionAndTheProgressFromANodeWithoutALease() {
+        TestGateway second = new TestGateway(fakes, fakes.ports(there), ConnectSettings.builder());
+        TestClient old = here.connect(connect("MQTT", 4, 0, 0, text("c")));
+        old.subscribe("a", 1);
+        fakes.metadata.nodeDied();
+        fakes.cluster.endLease("here");
+        here.store("a", "acknowledged", 1);
+        old.send(Bytes.pubAck(1));
+        fakes.releases.shut();
+
+        TestClient young = second.open();
+        young.send(connect("MQTT", 4, 0, 0, text("c")));
+        here.run();
+        assertThat(old.isOpen()).isFalse();
+        assertThat(young.received()).isEmpty();
+        fakes.releases.open();
+        second.run();
+
+        assertThat(young.received()).containsExactly("CONNACK 0 present");
+        young.drop();
+        second.close();
+    }
+
+    @Test
+    void keepsItsClientsIfAnotherNodeDoesNotKnowOfItsNewLease() {
+        TestClient client = here.connect("c");
+
+        assertThat(takeOver(-1)).isCompleted();
+        assertThat(client.isOpen()).isTrue();
     }
 }
