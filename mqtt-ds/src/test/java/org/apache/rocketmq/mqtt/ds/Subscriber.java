@@ -107,7 +107,9 @@ final class Subscriber implements AutoCloseable {
         }
         if (message.commitLogOffset() >= from.at(queue.broker())) {
             received.add(message);
-            arrived.add(new Arrived(queue.broker(), message.message()));
+            if (message.isDeliverable()) {
+                arrived.add(new Arrived(queue.broker(), message.message()));
+            }
         }
     }
 
@@ -115,12 +117,13 @@ final class Subscriber implements AutoCloseable {
         return arrived;
     }
 
+    /** Includes the entries that sessions skip, such as the second copy of a repeated send. */
     List<StoredMessage> stored() {
         return received;
     }
 
     List<Message> received() {
-        return received.stream().map(StoredMessage::message).toList();
+        return arrived.stream().map(Arrived::message).toList();
     }
 
     List<String> payloads() {

@@ -2,6 +2,7 @@
 package org.apache.rocketmq.mqtt.ds.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.stream.Stream;
 import org.apache.rocketmq.common.message.MessageClientIDSetter;
@@ -16,10 +17,12 @@ class UniqueKeysTest {
     void rocketMqReadsTheTimeOfAKey() {
         long before = host.millis();
         String key = keys.next();
+        long after = host.millis();
+        await().until(() -> host.millis() > after); // RocketMQ dates a key of this very millisecond a month back
 
         assertThat(key).matches("[0-9A-F]{32}");
         assertThat(MessageClientIDSetter.getNearlyTimeFromID(key).toInstant().toEpochMilli())
-                .isBetween(before, host.millis());
+                .isBetween(before, after);
     }
 
     @Test
