@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.guard;
 
+import com.github.benmanes.caffeine.cache.Ticker;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.time.Duration;
@@ -21,17 +22,20 @@ final class BanList {
 
     private record Occurrences(int count, long firstAt) {}
 
-    /** @param limits the list is off if they allow any number */
-    BanList(Ban limits) {
+    /**
+ * @param limits the list is off if they allow any number
+ * @param nanos ends the entries. It is never compared with the callers' times: Netty's clock has another origin
+ */
+BanList(Ban limits, Ticker nanos) {
         this.limits = limits;
-        this.occurrences = cache(limits.window());
-        this.bans = cache(limits.duration());
+        this.occurrences = cache(limits.window(), nanos);
+        this.bans = cache(limits.duration(), nanos);
     }
 
-    private static <V> Cache<Long, V> cache(Duration lifetime) {
+    private static <V> Cache<Long, V> cache(Duration lifetime, Ticker nanos) {
         return Caffeine.newBuilder()
                 .maximumSize(MAX_KEYS)
-                .expireAfterWrite(lifetime)
+                .expireAfterWrite(lifetime).ticker(nanos)
                 .executor(Runnable::run)
                 .build();
     }
@@ -73,7 +77,8 @@ final class BanList {
     }
 
     /** Number of banned keys. */
-    long size(long now) {
-        return bans.asMap().values().stream().filter(end -> end - now > 0).count();
+    long size() {
+bans.cleanUp();
+return bans.estimatedSize();
     }
 }

@@ -47,7 +47,7 @@ public final class ConnectionLimiter {
     /** A rate limiter that was not used for a second is the same as a new one. */
     private static final Duration RATE_LIFETIME = Duration.ofSeconds(2);
 
-    private final Host host;
+    
     private final int maxConnections;
     private final ConnectionLimits limits;
     private final EventLog rejections;
@@ -58,11 +58,7 @@ public final class ConnectionLimiter {
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger pending = new AtomicInteger();
     private final RateLimiter rate;
-    private final Cache<Long, RateLimiter> ratesByAddress = Caffeine.newBuilder()
-            .maximumSize(MAX_RATES)
-            .expireAfterAccess(RATE_LIFETIME)
-            .executor(Runnable::run)
-            .build();
+    private final Cache<Long, RateLimiter> ratesByAddress;
     final AddressCounts connectionsByAddress;
     final AddressCounts pendingByAddress;
     private final BanList clientBans;
@@ -103,7 +99,7 @@ public final class ConnectionLimiter {
     /** @param overloaded whether the node is too busy for new clients */
     public ConnectionLimiter(
             Host host, ConnectSettings settings, Meters meters, BooleanSupplier overloaded, TrafficObserver observer) {
-        this.host = host;
+        
         this.hash = SipHash.withKeyFrom(host.secrets());
         this.observer = observer;
         this.maxConnections = settings.maxConnections();
@@ -111,14 +107,15 @@ public final class ConnectionLimiter {
         this.rejections = new EventLog(LOG, Level.WARN, host::nanos).with(RejectReason.class, meters::discard);
         this.overloaded = overloaded;
         this.rate = new RateLimiter(limits.maxPerSecond());
-        this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
+        this.ratesByAddress = Caffeine.newBuilder() .maximumSize(MAX_RATES) .expireAfterAccess(RATE_LIFETIME) .ticker(host::nanos).executor(Runnable::run) .build();
+this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
         this.pendingByAddress = new AddressCounts(limits.perAddress().maxPending());
-        this.clientBans = new BanList(limits.flapping());
-        this.addressBans = new BanList(limits.failures());
+        this.clientBans = new BanList(limits.flapping(), host::nanos);
+        this.addressBans = new BanList(limits.failures(), host::nanos);
         meters.gauge("mqtt_connections_open", connections::get);
         meters.gauge("mqtt_connects_pending", pending::get);
-        meters.gauge("mqtt_banned", () -> banned(clientBans), "kind", "client");
-        meters.gauge("mqtt_banned", () -> banned(addressBans), "kind", "address");
+        meters.gauge("mqtt_banned", clientBans::size, "kind", "client");
+        meters.gauge("mqtt_banned", addressBans::size, "kind", "address");
     }
 
     /** Counts a new connection before its pipeline exists. Returns false if a limit has closed it. */
@@ -331,11 +328,9 @@ public final class ConnectionLimiter {
 
     /** Numbers of connections and bans, for the status page. */
     public String status() {
-        return "connections=" + connections + " pending=" + pending + " banned-clients=" + banned(clientBans)
-                + " banned-addresses=" + banned(addressBans);
+        return "connections=" + connections + " pending=" + pending + " banned-clients=" + clientBans.size()
+                + " banned-addresses=" + addressBans.size();
     }
 
-    private long banned(BanList bans) {
-        return bans.size(host.nanos());
-    }
+    
 }

@@ -14,7 +14,8 @@ final class BanListTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long KEY = -1;
 
-    private final BanList bans = new BanList(new Ban(3, Duration.ofSeconds(10), Duration.ofSeconds(60)));
+    private long nanos;
+private final BanList bans = new BanList(new Ban(3, Duration.ofSeconds(10), Duration.ofSeconds(60)), () -> nanos);
 
     private void ban(long key, long now) {
         for (int i = 0; i < 3; i++) {
@@ -30,7 +31,7 @@ final class BanListTest {
         assertThat(bans.add(KEY, 4)).isFalse();
         assertThat(bans.isBanned(KEY, 5)).isTrue();
         assertThat(bans.isBanned(2, 5)).isFalse();
-        assertThat(bans.size(5)).isEqualTo(1);
+        assertThat(bans.size()).isEqualTo(1);
     }
 
     @Test
@@ -38,7 +39,8 @@ final class BanListTest {
         ban(KEY, 0);
         assertThat(bans.add(KEY, 59 * SECOND)).isFalse();
         assertThat(bans.isBanned(KEY, 60 * SECOND)).isFalse();
-        assertThat(bans.size(60 * SECOND)).isZero();
+        nanos += 60 * SECOND;
+assertThat(bans.size()).isZero();
         ban(KEY, 60 * SECOND);
     }
 
@@ -74,17 +76,17 @@ final class BanListTest {
         for (int i = 0; i < 5 * BanList.MAX_KEYS; i++) {
             ban(i, i);
         }
-        assertThat(bans.size(SECOND)).isBetween(BanList.MAX_KEYS / 2L, (long) BanList.MAX_KEYS);
+        assertThat(bans.size()).isBetween(BanList.MAX_KEYS / 2L, (long) BanList.MAX_KEYS);
     }
 
     @Test
     void neverBansWithoutALimit() {
-        BanList unlimited = new BanList(TestGateway.NO_BAN);
+        BanList unlimited = new BanList(TestGateway.NO_BAN, () -> nanos);
         for (int i = 0; i < 1_000; i++) {
             assertThat(unlimited.add(KEY, i)).isFalse();
         }
         unlimited.forgive(KEY);
         assertThat(unlimited.isBanned(KEY, 0)).isFalse();
-        assertThat(unlimited.size(0)).isZero();
+        assertThat(unlimited.size()).isZero();
     }
 }

@@ -273,10 +273,9 @@ final class ConnectionLimiterTest {
     @Test
     void showsTheNumberOfBans() {
         limiter = limiter(TWICE, TWICE);
-        long now = System.nanoTime();
         for (int i = 0; i < 3; i++) {
-            limiter.countAuthFailure(new ClientId("c" + i), ADDRESS, now);
-            limiter.countConnect(new ClientId("d"), ADDRESS, now);
+            limiter.countAuthFailure(new ClientId("c" + i), ADDRESS, NOW);
+            limiter.countConnect(new ClientId("d"), ADDRESS, NOW);
         }
         assertThat(meters.gauge("mqtt_banned", "kind", "address")).isEqualTo(1);
         assertThat(meters.gauge("mqtt_banned", "kind", "client")).isEqualTo(1);
