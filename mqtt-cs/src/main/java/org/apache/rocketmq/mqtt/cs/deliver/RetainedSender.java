@@ -235,11 +235,6 @@ public final class RetainedSender extends MessageSource {
                 });
     }
 
-    /** False also if the last read has failed. */
-    boolean isReadingPage() {
-        return reading && retry == null && retryDelay.equals(context.loop.settings.retryMin());
-    }
-
     boolean hasQueries() {
         return !withPage.isEmpty() || !withoutPage.isEmpty();
     }

@@ -290,7 +290,7 @@ public final class SessionDelivery {
         afterKnownMessages(task, () -> false);
     }
 
-    /** Waits for slow brokers and metadata as long as the messages are wanted, but not for those that have failed. */
+    /** Waits for slow brokers as long as the messages are wanted, but not for those that have failed. */
     public void afterKnownMessages(Runnable task, BooleanSupplier areWanted) {
         KnownMessagesWait wait = new KnownMessagesWait(context.loop.queues.recentPoint(), task);
         if (isOver(wait)) {
@@ -307,11 +307,9 @@ public final class SessionDelivery {
         return !context.isClosed() && (isSent || window.room() == 0 || context.output.isCongested());
     }
 
-    /** Messages that wait for the client or for a write of the session must not hold up its packets. */
+    /** Messages that wait for the client or for the metadata must not hold up the packets of the client. */
     private boolean isReadingBefore(StartPoint known) {
-        return (retained != null && retained.hasQueries())
-                ? retained.isReadingPage()
-                : !context.output.isWaiting() && merges.expectMessagesBefore(known);
+        return !hasRetainedToSend() && !context.output.isWaiting() && merges.expectMessagesBefore(known);
     }
 
     private void endWaitsSoon() {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.apache.rocketmq.mqtt.cs.guard;
 
-import com.github.benmanes.caffeine.cache.Ticker;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.Ticker;
 import java.time.Duration;
 import org.apache.rocketmq.mqtt.cs.ConnectionLimits.Ban;
 
@@ -23,10 +23,10 @@ final class BanList {
     private record Occurrences(int count, long firstAt) {}
 
     /**
- * @param limits the list is off if they allow any number
- * @param nanos ends the entries. It is never compared with the callers' times: Netty's clock has another origin
- */
-BanList(Ban limits, Ticker nanos) {
+     * @param limits the list is off if they allow any number
+     * @param nanos ends the entries. It is never compared with the callers' times: Netty's clock has another origin
+     */
+    BanList(Ban limits, Ticker nanos) {
         this.limits = limits;
         this.occurrences = cache(limits.window(), nanos);
         this.bans = cache(limits.duration(), nanos);
@@ -35,7 +35,8 @@ BanList(Ban limits, Ticker nanos) {
     private static <V> Cache<Long, V> cache(Duration lifetime, Ticker nanos) {
         return Caffeine.newBuilder()
                 .maximumSize(MAX_KEYS)
-                .expireAfterWrite(lifetime).ticker(nanos)
+                .expireAfterWrite(lifetime)
+                .ticker(nanos)
                 .executor(Runnable::run)
                 .build();
     }
@@ -78,7 +79,7 @@ BanList(Ban limits, Ticker nanos) {
 
     /** Number of banned keys. */
     long size() {
-bans.cleanUp();
-return bans.estimatedSize();
+        bans.cleanUp();
+        return bans.estimatedSize();
     }
 }

@@ -47,7 +47,6 @@ public final class ConnectionLimiter {
     /** A rate limiter that was not used for a second is the same as a new one. */
     private static final Duration RATE_LIFETIME = Duration.ofSeconds(2);
 
-    
     private final int maxConnections;
     private final ConnectionLimits limits;
     private final EventLog rejections;
@@ -99,7 +98,7 @@ public final class ConnectionLimiter {
     /** @param overloaded whether the node is too busy for new clients */
     public ConnectionLimiter(
             Host host, ConnectSettings settings, Meters meters, BooleanSupplier overloaded, TrafficObserver observer) {
-        
+
         this.hash = SipHash.withKeyFrom(host.secrets());
         this.observer = observer;
         this.maxConnections = settings.maxConnections();
@@ -107,8 +106,13 @@ public final class ConnectionLimiter {
         this.rejections = new EventLog(LOG, Level.WARN, host::nanos).with(RejectReason.class, meters::discard);
         this.overloaded = overloaded;
         this.rate = new RateLimiter(limits.maxPerSecond());
-        this.ratesByAddress = Caffeine.newBuilder() .maximumSize(MAX_RATES) .expireAfterAccess(RATE_LIFETIME) .ticker(host::nanos).executor(Runnable::run) .build();
-this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
+        this.ratesByAddress = Caffeine.newBuilder()
+                .maximumSize(MAX_RATES)
+                .expireAfterAccess(RATE_LIFETIME)
+                .ticker(host::nanos)
+                .executor(Runnable::run)
+                .build();
+        this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections());
         this.pendingByAddress = new AddressCounts(limits.perAddress().maxPending());
         this.clientBans = new BanList(limits.flapping(), host::nanos);
         this.addressBans = new BanList(limits.failures(), host::nanos);
@@ -331,6 +335,4 @@ this.connectionsByAddress = new AddressCounts(limits.perAddress().maxConnections
         return "connections=" + connections + " pending=" + pending + " banned-clients=" + clientBans.size()
                 + " banned-addresses=" + addressBans.size();
     }
-
-    
 }

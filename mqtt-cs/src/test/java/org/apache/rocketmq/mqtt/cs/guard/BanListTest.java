@@ -15,7 +15,7 @@ final class BanListTest {
     private static final long KEY = -1;
 
     private long nanos;
-private final BanList bans = new BanList(new Ban(3, Duration.ofSeconds(10), Duration.ofSeconds(60)), () -> nanos);
+    private final BanList bans = new BanList(new Ban(3, Duration.ofSeconds(10), Duration.ofSeconds(60)), () -> nanos);
 
     private void ban(long key, long now) {
         for (int i = 0; i < 3; i++) {
@@ -40,7 +40,7 @@ private final BanList bans = new BanList(new Ban(3, Duration.ofSeconds(10), Dura
         assertThat(bans.add(KEY, 59 * SECOND)).isFalse();
         assertThat(bans.isBanned(KEY, 60 * SECOND)).isFalse();
         nanos += 60 * SECOND;
-assertThat(bans.size()).isZero();
+        assertThat(bans.size()).isZero();
         ban(KEY, 60 * SECOND);
     }
 

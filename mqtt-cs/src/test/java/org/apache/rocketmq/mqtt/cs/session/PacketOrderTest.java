@@ -623,4 +623,16 @@ final class PacketOrderTest {
         assertThat(device.isOpen()).isFalse();
         assertThat(stored()).containsExactly("last", "will");
     }
+
+    @Test
+    void aPublishIsStoredWhileRetainedMessagesWaitForTheMetadata() {
+        fakes.finds.shut();
+        client.send(subscribe(1, "a", 0));
+        gateway.pass(ConnectSettings.builder().build().metadataTimeout());
+        assertThat(client.received()).containsExactly("SUBACK 1 [0]");
+        client.send(publish("b", "own", 1, 2));
+        gateway.pass(Duration.ofSeconds(2));
+        assertThat(client.received()).containsExactly("PUBACK 2");
+        open(fakes.finds);
+    }
 }
