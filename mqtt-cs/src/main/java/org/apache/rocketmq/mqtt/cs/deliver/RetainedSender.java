@@ -144,7 +144,7 @@ public final class RetainedSender extends MessageSource {
             }
             starting = false;
             if (answered == queries.size() && mustBeStored) {
-                context.call(context.writer::flushSoon, written -> done(), sessionEnded -> done());
+                context.call(context.writer::flush, written -> done(), sessionEnded -> done());
             } else if (answered == queries.size()) {
                 done();
             }

@@ -139,23 +139,18 @@ final class BatchWriter implements SessionWriter {
 
     @Override
     public CompletionStage<Void> flush() {
-        return flushWith(this::writeNow);
-    }
-
-    @Override
-    public CompletionStage<Void> flushSoon() {
-        return flushWith(() -> PortCall.execute(timer.loop, this::writeNow));
-    }
-
-    private CompletionStage<Void> flushWith(Runnable write) {
+        
         assert timer.loop.inEventLoop();
         if (closed) {
             return CompletableFuture.failedStage(sessionEnded());
         }
         if (!next.isEmpty()) {
-            CompletionStage<Void> written = next.whenWritten();
-            write.run();
-            return written;
+            boolean isFirst = !next.hasWaiters();
+CompletionStage<Void> written = next.whenWritten();
+if (isFirst) {
+PortCall.execute(timer.loop, this::writeNow);
+}
+return written;
         }
         return writing ? current.whenWritten() : CompletableFuture.completedStage(null);
     }

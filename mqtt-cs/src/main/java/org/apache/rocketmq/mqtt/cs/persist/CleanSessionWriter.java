@@ -43,10 +43,7 @@ enum CleanSessionWriter implements SessionWriter {
         onStored.run();
     }
 
-    @Override
-    public CompletionStage<Void> flushSoon() {
-        return flush();
-    }
+    
 
     @Override
     public CompletionStage<Void> flushAll() {

@@ -58,7 +58,10 @@ public interface SessionWriter {
 
     void retainedEnded(QueueName name);
 
-    /** Writes now. Completes on the event loop when all changes so far are stored; fails if the session ends before. */
+    /**
+     * Writes after the tasks that wait on the event loop, so that the packets of one read share a write. Completes on the
+     * event loop when all changes so far are stored; fails if the session ends before.
+     */
     CompletionStage<Void> flush();
 
     /**
@@ -67,11 +70,7 @@ public interface SessionWriter {
      */
     void flush(Runnable onStored);
 
-    /**
-     * Like {@link #flush()}, but writes after the tasks that wait on the event loop: then all topic filters of a
-     * SUBSCRIBE share a write.
-     */
-    CompletionStage<Void> flushSoon();
+    
 
     /** Like {@link #flush()}, for a session that sends nothing more: leaves nothing for {@link #close}. */
     CompletionStage<Void> flushAll();

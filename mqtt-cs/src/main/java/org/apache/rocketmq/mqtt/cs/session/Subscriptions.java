@@ -562,7 +562,7 @@ final class Subscriptions {
         Subscription written = subscription.wanted;
         subscription.step = "the metadata has not stored it";
         writer.add(subscription.change(queues, from));
-        CompletionStage<Void> unused = writer.flushSoon().whenComplete((done, fault) -> {
+        CompletionStage<Void> unused = writer.flush().whenComplete((done, fault) -> {
             subscription.written(written, fault == null);
             then.run(); // even if the session ends, because the pending request must be removed
         });

@@ -87,11 +87,32 @@ final class SessionWriterTest {
     private SessionWriter committed(SessionStore store) {
         SessionWriter writer = open(store);
         writer.progressed(new Progress(QUEUE, "b", 10, List.of(20L, 30L)));
-        assertThat(writer.flush()).isCompleted();
+        assertWritten(writer.flush());
         return writer;
     }
 
     @Test
+void flushesOfOneTaskShareAWrite() {
+SessionWriter writer = open(metadata);
+
+channel.eventLoop().execute(() -> {
+for (int position = 1; position <= 3; position++) {
+writer.add(new SessionChange.Moved(QUEUE, "b", position));
+writer.flush(() -> {});
+}
+});
+channel.runPendingTasks();
+
+assertThat(metadata.writes()).isEqualTo(1);
+assertThat(metadata.state(CLIENT).positions()).containsEntry(QUEUE, StartPoint.EARLIEST.with("b", 3));
+}
+
+private void assertWritten(CompletionStage<Void> flushed) {
+channel.runPendingTasks();
+assertThat(flushed).isCompleted();
+}
+
+@Test
     void onlyTheEndWritesWhatWasSentAhead() {
         SessionWriter writer = committed(metadata);
         assertThat(metadata.state(CLIENT).sentAhead()).isEmpty();
@@ -104,7 +125,7 @@ final class SessionWriterTest {
     void flushAllLeavesNothingForTheEnd() {
         SessionWriter writer = committed(metadata);
 
-        assertThat(writer.flushAll()).isCompleted();
+        assertWritten(writer.flushAll());
 
         assertThat(metadata.state(CLIENT).sentAhead(QUEUE)).isEqualTo(Map.of("b", List.of(20L, 30L)));
         assertThat(writer.close()).isEmpty();
@@ -154,6 +175,7 @@ final class SessionWriterTest {
     void flushDuringAWriteFollowsItAtOnce() {
         CompletableFuture<Void> answers = new CompletableFuture<>();
         CompletionStage<Void> flushed = moveDuringAWrite(answers).flush();
+channel.runPendingTasks();
 
         answers.complete(null);
 

@@ -172,7 +172,8 @@ final class PersistentSessionTest {
         gateway.store("a", "m2", 2);
         gateway.store("a", "m3", 2);
         client.received();
-        client.send(pubRec(1), pubRec(2), pubComp(1));
+        client.send(pubRec(1), pubRec(2));
+        client.send(pubComp(1));
         crash();
         assertThat(connectAs("c").received())
                 .containsExactly(PRESENT, "PUBREL 1", "PUBREL 2", "PUBLISH q2 id=3 dup a m3");
